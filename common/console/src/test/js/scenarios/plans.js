@@ -94,6 +94,8 @@ export const scenarios = {
       await importFile(tab, '/imported/', Buffer.from(text.slice(0, -4)));
       await tab.sees('not valid JSON, or is incomplete', 'dialog');
       await importFile(tab, '/imported/', Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, random.pick(['utf8', 'utf16le'])));
+      await tab.sees('Nothing to write', 'dialog');
+      await tab.role('textbox', /Destination prefix/).fill('/imported/');
       await tab.role('switch', /Also delete/).check();
       await tab.sees('/imported/extra-key', '[data-action=delete]');
       await tab.button('Import').click();

@@ -1,8 +1,5 @@
 package dev.keelson.cli.ctl;
 
-import com.google.gson.Strictness;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.Compare;
 import dev.keelson.api.etcdserverpb.KVGrpc;
@@ -14,19 +11,16 @@ import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.server.backup.Scratch;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** {@code edit}: changes a value in the user's editor, and saves it with compare-and-swap. */
 public final class EditCommand implements CtlCommand {
-  private static final ByteString LINE_FEED = ByteString.copyFromUtf8("\n");
-  private static final ByteString CR = ByteString.copyFromUtf8("\r");
-
   @Override
   public String name() {
     return "edit";
@@ -46,7 +40,7 @@ public final class EditCommand implements CtlCommand {
   public List<Flag> flags() {
     return List.of(
         Flag.on(
-            "exact", "save the file as it is, even with an added final line feed or invalid JSON"));
+            "exact", "save the file as it is, without checking it or removing what editors add"));
   }
 
   @Override
@@ -73,18 +67,21 @@ public final class EditCommand implements CtlCommand {
       Path draft = draft(key, before);
       boolean keep = false;
       try {
-        int exitCode = edit(draft, session);
-        ByteString after = ByteString.copyFrom(Files.readAllBytes(draft));
-        keep = !after.equals(before);
-        if (exitCode != 0) {
-          throw CtlException.failed(
-              "nothing was saved, because the editor exited with code " + exitCode);
+        Optional<ByteString> value = Optional.empty();
+        while (value.isEmpty()) {
+          int exitCode = edit(draft, session);
+          ByteString after = ByteString.copyFrom(Files.readAllBytes(draft));
+          keep = !after.equals(before);
+          if (exitCode != 0) {
+            throw CtlException.failed(
+                "nothing was saved, because the editor exited with code " + exitCode);
+          }
+          value =
+              arguments.isOn("exact")
+                  ? Optional.of(after)
+                  : checked(before, after, session.terminal());
         }
-        save(
-            stored,
-            arguments.isOn("exact") ? after : checked(before, after, session.terminal()),
-            arguments,
-            session);
+        save(stored, value.get(), arguments, session);
         keep = false;
       } finally {
         if (keep) {
@@ -115,7 +112,7 @@ public final class EditCommand implements CtlCommand {
     String extension =
         name.matches("(?s).*\\.[a-z]{1,10}")
             ? name.substring(name.lastIndexOf('.'))
-            : isJson(value) ? ".json" : ".txt";
+            : EditedText.isJson(value) ? ".json" : ".txt";
     var ownerOnly =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
     return Files.write(
@@ -136,31 +133,25 @@ public final class EditCommand implements CtlCommand {
     return Programs.start(command, Map.of(), session.call()).onExit().join().exitValue();
   }
 
-  private static ByteString checked(ByteString before, ByteString after, Terminal terminal)
-      throws CtlException {
-    if (isJson(before) && !isJson(after)) {
-      throw CtlException.failed(
-          "nothing was saved, because the value was JSON and your text is not valid JSON. Add"
-              + " --exact to allow that");
+  /** Returns empty if the user wants to correct the text. */
+  private static Optional<ByteString> checked(
+      ByteString before, ByteString after, Terminal terminal) throws CtlException {
+    var problem = EditedText.problem(before, after);
+    if (problem.isEmpty()) {
+      return Optional.of(
+          EditedText.value(
+              before,
+              after,
+              what ->
+                  terminal.say(
+                      "Note: removed " + what + ", which editors add. Add --exact to keep it.")));
     }
-    if (before.endsWith(LINE_FEED) || !after.endsWith(LINE_FEED)) {
-      return after;
+    if (Prompt.isPossible(terminal)
+        && Prompt.confirms(terminal, "Cannot save: " + problem.get() + ". Edit it again?")) {
+      return Optional.empty();
     }
-    terminal.say("Note: removed the final line feed, which editors add. Add --exact to keep it.");
-    boolean addedCrlf = after.endsWith(CR.concat(LINE_FEED)) && !before.endsWith(CR);
-    return after.substring(0, after.size() - (addedCrlf ? 2 : 1));
-  }
-
-  private static boolean isJson(ByteString value) {
-    try (var json = new JsonReader(new StringReader(value.toStringUtf8()))) {
-      json.setStrictness(Strictness.STRICT);
-      boolean structured =
-          json.peek() == JsonToken.BEGIN_OBJECT || json.peek() == JsonToken.BEGIN_ARRAY;
-      json.skipValue();
-      return structured && json.peek() == JsonToken.END_DOCUMENT;
-    } catch (IOException e) {
-      return false;
-    }
+    throw CtlException.failed(
+        "nothing was saved, because " + problem.get() + ". To save it as it is, add --exact");
   }
 
   private static void save(KeyValue stored, ByteString value, Arguments arguments, Session session)

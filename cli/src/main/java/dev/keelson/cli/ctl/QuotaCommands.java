@@ -19,8 +19,12 @@ import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.NotFoundException;
 import dev.keelson.client.UnsupportedException;
 import dev.keelson.server.config.FlagSuggestion;
+import dev.keelson.server.config.GoDuration;
+import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The group {@code quota}. */
@@ -52,7 +56,8 @@ final class QuotaCommands {
             List.of(
                 CLIENT,
                 Flag.on(BLOCK, "with --client, reject its reads, writes and watches"),
-                Flag.duration(FOR, "", "with --client, end the quota after this time, such as 30m"),
+                Flag.text(
+                    FOR, "", "with --client, end the quota after this time, such as 30m or 1d"),
                 Flag.text(BYTES, "", "limit the size of live keys and values, such as 1GiB"),
                 Flag.text(KEYS, "", "limit the number of live keys, such as 500000"),
                 Flag.text(WRITE_RATE, "", "limit the writes per second on each member"),
@@ -102,7 +107,7 @@ final class QuotaCommands {
   }
 
   private static long ttlSeconds(Arguments arguments) throws CtlException {
-    long seconds = arguments.isGiven(FOR) ? arguments.duration(FOR).toSeconds() : 0;
+    long seconds = arguments.isGiven(FOR) ? seconds(arguments.text(FOR)) : 0;
     if (arguments.isGiven(FOR) && seconds < 1) {
       throw CtlException.badArgs(
           "--for must be at least 1s; omit it for a quota that does not expire");
@@ -257,5 +262,23 @@ final class QuotaCommands {
           "the endpoint does not support quotas, because it runs etcd or an older Keelson release;"
               + " upgrade every member first");
     }
+  }
+
+  /** Go's durations have no days or weeks. */
+  private static long seconds(String duration) throws CtlException {
+    String inHours =
+        Pattern.compile("([0-9]*\\.?[0-9]+)([dw])")
+            .matcher(duration)
+            .replaceAll(
+                part ->
+                    new BigDecimal(part.group(1))
+                            .multiply(BigDecimal.valueOf(part.group(2).equals("d") ? 24 : 168))
+                            .toPlainString()
+                        + "h");
+    return Duration.ofNanos(
+            GoDuration.parse(inHours)
+                .orElseThrow(
+                    () -> CtlException.failed("--for must be a duration such as 30m or 1d")))
+        .toSeconds();
   }
 }

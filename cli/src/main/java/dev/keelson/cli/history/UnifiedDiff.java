@@ -9,7 +9,7 @@ import com.github.difflib.patch.Patch;
 import java.util.List;
 
 /** Compares two texts line by line. */
-final class UnifiedDiff {
+public final class UnifiedDiff {
   private static final int CONTEXT_LINES = 3;
 
   /** The shortest difference takes quadratic time. Beyond this, all lines count as replaced. */
@@ -18,7 +18,7 @@ final class UnifiedDiff {
   private UnifiedDiff() {}
 
   /** The hunks in unified format, without the two heading lines. Empty for equal texts. */
-  static List<String> of(String before, String after) {
+  public static List<String> of(String before, String after) {
     boolean bothEndLines = endsLine(before) && endsLine(after);
     List<String> from = lines(before, bothEndLines);
     List<String> to = lines(after, bothEndLines);

@@ -117,5 +117,10 @@ public final class ExportCommand implements CtlCommand {
       terminal.say(
           "Note: no key has the prefix " + Escaped.line(prefix) + ". It is not a pattern.");
     }
+    if (exported.keys() == 0) {
+      terminal.say(
+          "Warning: the export is empty. An import of it with --prune deletes all keys of its"
+              + " destination.");
+    }
   }
 }

@@ -56,7 +56,10 @@ public final class ImportCommand implements CtlCommand {
         DEST_PREFIX,
         PRUNE,
         INCLUDE_LEASED,
+        KeyImport.MAX_DELETES,
         KeyImport.DRY_RUN,
+        KeyImport.DIFF,
+        KeyImport.PLAN,
         KeyImport.YES,
         KeyImport.BATCH_SIZE);
   }

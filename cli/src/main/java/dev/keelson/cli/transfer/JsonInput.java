@@ -1,8 +1,11 @@
 package dev.keelson.cli.transfer;
 
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import com.google.gson.stream.MalformedJsonException;
 import com.google.protobuf.ByteString;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.print.Escaped;
@@ -15,6 +18,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.Set;
@@ -97,12 +101,22 @@ final class JsonInput {
     return bytes;
   }
 
+  /** The decoder accepts many plain words, so the text must be exactly what an encoder writes. */
   ByteString base64(String field) throws IOException, CtlException {
+    byte[] text = text(field).toByteArray();
     try {
-      return ByteString.copyFrom(Base64.getDecoder().decode(text(field).toByteArray()));
+      byte[] bytes = Base64.getDecoder().decode(text);
+      if (Arrays.equals(Base64.getEncoder().encode(bytes), text)) {
+        return ByteString.copyFrom(bytes);
+      }
     } catch (IllegalArgumentException e) {
-      throw invalid("\"" + field + "\" is not valid Base64");
+      throw notBase64(field);
     }
+    throw notBase64(field);
+  }
+
+  private CtlException notBase64(String field) {
+    return invalid("\"" + field + "\" is not valid Base64 with padding");
   }
 
   /** The digits of a whole number, which may be in quotes. */
@@ -114,8 +128,13 @@ final class JsonInput {
     return text;
   }
 
+  /** Reads a value and drops it. Gson does not validate the strings that it skips. */
   void skip() throws IOException {
-    json.skipValue();
+    try {
+      var _ = JsonParser.parseReader(json);
+    } catch (JsonParseException e) {
+      throw e.getCause() instanceof IOException cause ? cause : new MalformedJsonException(e);
+    }
   }
 
   void expect(JsonToken token, String otherwise) throws IOException, CtlException {

@@ -9,8 +9,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 final class KeyFile {
   private static final String FORMATS =
       "expected the output of keelson export, etcdctl get -w json or consul kv export";
+
+  private static final Set<String> ETCD_FIELDS =
+      Set.of("key", "create_revision", "mod_revision", "version", "lease");
+  private static final Pattern WORD =
+      Pattern.compile("[A-Z]?[a-z]+|[0-9]+|TRUE|INFO|WARN|NONE|NULL");
 
   private final JsonInput in;
   private final Sink sink;
@@ -171,7 +178,11 @@ final class KeyFile {
 
   private void etcdEntry(long line) throws IOException, CtlException {
     var entry = new Entry(line);
-    var _ = in.object("an entry", field -> encodedField(entry, field));
+    var fields = in.object("an entry", field -> encodedField(entry, field));
+    // etcd omits an empty value, so a misspelled field would empty the key.
+    if (!fields.contains("value") && !ETCD_FIELDS.containsAll(fields)) {
+      throw in.invalid(line, "the entry has an unknown field, and no \"value\"");
+    }
     add(entry);
   }
 
@@ -195,11 +206,24 @@ final class KeyFile {
     }
     switch (field) {
       case "key" -> entry.key = entry.plainKey ? in.text(field) : in.base64(field);
-      case "value" -> entry.value = in.base64(field);
+      case "value" -> entry.value = entry.plainKey ? consulValue() : in.base64(field);
+      case "value_base64" -> entry.value = in.base64(field);
       case "lease" -> entry.lease = new BigInteger(in.digits(field)).longValue();
       case "flags" -> entry.flagged = !in.digits(field).equals("0");
       default -> in.skip();
     }
+  }
+
+  /** A typed word such as "true" or "8080" is also the Base64 of meaningless bytes. */
+  private ByteString consulValue() throws IOException, CtlException {
+    ByteString value = in.base64("value");
+    if (!value.isValidUtf8()
+        && WORD.matcher(Base64.getEncoder().encodeToString(value.toByteArray())).matches()) {
+      throw in.invalid(
+          "\"value\" looks like plain text, but must be Base64. If it is binary data, rename the"
+              + " field to \"value_base64\"");
+    }
+    return value;
   }
 
   private void add(Entry entry) throws CtlException {

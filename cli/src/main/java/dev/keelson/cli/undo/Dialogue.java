@@ -54,7 +54,7 @@ final class Dialogue {
   /** Returns the exit code. */
   int run(String title, String cluster, PlanWriter writer) throws CtlException {
     Mode mode = run.mode();
-    boolean brief = mode != Mode.DRY_RUN && Prompt.isPossible(terminal);
+    boolean brief = mode != Mode.DRY_RUN && !run.diff() && Prompt.isPossible(terminal);
     var report =
         new TextReport(
             text, goal instanceof Goal.Import, brief ? TextReport.SHORT_LIST : Long.MAX_VALUE);
@@ -63,6 +63,12 @@ final class Dialogue {
     }
     if (plan.writeCount() == 0) {
       return finish("done");
+    }
+    long deletes = plan.keys().count(Action.DELETE);
+    if (deletes > run.maxDeletes()) {
+      return fail(
+          "the plan deletes %s, which exceeds --max-deletes=%d. Nothing was changed"
+              .formatted(TextReport.keys(deletes), run.maxDeletes()));
     }
     quotas.unchecked().ifPresent(reason -> terminal.say("Note: " + reason + "."));
     if (quotas.refusal().isPresent()) {

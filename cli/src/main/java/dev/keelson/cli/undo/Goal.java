@@ -2,6 +2,7 @@ package dev.keelson.cli.undo;
 
 import dev.keelson.api.keys.KeyPattern;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** What the user wants undone or imported. */
@@ -44,8 +45,14 @@ sealed interface Goal {
    *
    * @param keys delivers the keys of the file, which have revision 0
    * @param prune whether other keys of the scope are deleted
+   * @param reviewed an earlier plan, after which any change of a key is a conflict
    */
-  record Import(Scope scope, Consumer<Consumer<Version>> keys, boolean prune, boolean includeLeased)
+  record Import(
+      Scope scope,
+      Consumer<Consumer<Version>> keys,
+      boolean prune,
+      boolean includeLeased,
+      Optional<ReviewedPlan> reviewed)
       implements Goal {
     @Override
     public long base() {

@@ -2,9 +2,10 @@ package dev.keelson.cli.undo;
 
 import dev.keelson.cli.ctl.print.JsonObject;
 import dev.keelson.cli.ctl.print.Output;
+import java.util.List;
 import java.util.function.Consumer;
 
-/** Prints a plan and its outcome as one JSON object, without values. */
+/** Prints a plan and its outcome as one JSON object. */
 final class JsonReport {
   private final Output out;
 
@@ -27,18 +28,21 @@ final class JsonReport {
     out.text(",\"" + name + "\":[");
     String separator = "";
     for (Step step : keys) {
-      out.text(separator + JsonObject.escaped(json -> key(json, step)));
+      out.text(separator + JsonObject.escaped(json -> key(json, step, keys.diff(step))));
       separator = ",";
     }
     out.text("]");
   }
 
-  private static void key(JsonObject json, Step step) {
+  private static void key(JsonObject json, Step step, List<String> diff) {
     json.text("action", step.action().id());
     if (step.key().isValidUtf8()) {
       json.text("key", step.key().toStringUtf8());
     }
     json.keyForms("key", step.key());
     json.number("changed_at", step.found().revision()).number("lease", step.listedLease());
+    if (!diff.isEmpty()) {
+      json.text("diff", String.join("\n", diff) + "\n");
+    }
   }
 }

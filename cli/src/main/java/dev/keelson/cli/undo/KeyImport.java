@@ -26,12 +26,19 @@ public final class KeyImport implements AutoCloseable {
   public static final Flag BATCH_SIZE =
       Flag.number("batch-size", Batch.MAX_KEYS, "maximum number of keys in one transaction");
 
+  public static final Flag DIFF = Flag.on("diff", "show the old and new values in the plan");
+  public static final Flag MAX_DELETES =
+      Flag.text("max-deletes", "", "change nothing if the plan deletes more keys than this");
+  public static final Flag PLAN =
+      Flag.text("plan", "", "write only the plan for which --dry-run has printed this value");
+
   private static final String PERMISSION =
       "import must read the keys from the file's first to its last, and with --prune the whole"
           + " prefix";
 
   private final Arguments arguments;
   private final PlanRun run;
+  private final Optional<ReviewedPlan> reviewed;
 
   /** The line of a key is its revision of creation, which makes it the order of the writes. */
   private final SortedSpool<Version> keys;
@@ -47,6 +54,10 @@ public final class KeyImport implements AutoCloseable {
   /** Checks the flags without calling the cluster. */
   public KeyImport(Arguments arguments, Session session) throws CtlException {
     this.arguments = arguments;
+    this.reviewed =
+        arguments.isGiven(PLAN.name())
+            ? Optional.of(ReviewedPlan.parse(arguments.text(PLAN.name())))
+            : Optional.empty();
     this.run = PlanRun.of("import", arguments, session, UndoCommand.Tuning.standard());
     this.keys =
         new SortedSpool<>(
@@ -78,11 +89,22 @@ public final class KeyImport implements AutoCloseable {
       Scope scope = scope(file, target);
       var goal =
           new Goal.Import(
-              scope, consumer -> deliver(target, consumer), target.prune(), target.includeLeased());
+              scope,
+              consumer -> deliver(target, consumer),
+              target.prune(),
+              target.includeLeased(),
+              reviewed);
+      boolean hasUndo = store.supportsUndo(scope);
+      String checksum = ReviewedPlan.checksum(goal.keys(), target, store.identity());
+      if (reviewed.isPresent()
+          && (!reviewed.get().checksum().equals(checksum)
+              || reviewed.get().revision() > store.revision(scope))) {
+        throw CtlException.failed(
+            "the file, the flags or the cluster are not those of the plan. " + ReviewedPlan.AGAIN);
+      }
       String title =
           "Import " + file + (target.to().isEmpty() ? "" : " into " + Escaped.line(target.to()));
-      return run.run(
-          title, goal, new Advice(target, store.supportsUndo(scope)), store, Optional.empty());
+      return run.run(title, goal, new Advice(target, hasUndo, checksum), store, Optional.empty());
     } catch (AccessDeniedException e) {
       throw store.explain(e);
     } catch (UncheckedIOException e) {
@@ -140,6 +162,18 @@ public final class KeyImport implements AutoCloseable {
               "Note: ignoring %s of the file without the prefix %s."
                   .formatted(TextReport.keys(outside), Escaped.line(target.from())));
     }
+    if (inside == 0) {
+      run.session()
+          .terminal()
+          .say(
+              "Warning: "
+                  + file
+                  + " has no keys"
+                  + (target.prune()
+                      ? ", so --prune deletes ALL keys of the destination. To limit deletes, add"
+                          + " --max-deletes."
+                      : "."));
+    }
     var prefix = KeySpan.prefixOrAll(target.to());
     if (target.prune()) {
       return Scope.of(prefix);
@@ -163,21 +197,29 @@ public final class KeyImport implements AutoCloseable {
     private final Target target;
     private final boolean hasUndo;
 
-    Advice(Target target, boolean hasUndo) {
+    private final String checksum;
+
+    Advice(Target target, boolean hasUndo, String checksum) {
+      this.checksum = checksum;
       this.target = target;
       this.hasUndo = hasUndo;
     }
 
-    /** Keys that are already equal are not written again, so the same command resumes. */
+    /** The command skips keys that are already equal, and those that changed after the plan. */
     @Override
     public String resume(Goal goal, Plan plan) {
       var words = new ArrayList<>(List.of("import"));
-      Stream.of("prefix", "dest-prefix", BATCH_SIZE.name())
+      Stream.of("prefix", "dest-prefix", BATCH_SIZE.name(), MAX_DELETES.name())
           .filter(arguments::isGiven)
           .forEach(name -> words.add("--" + name + "=" + arguments.text(name)));
       Stream.of("prune", "include-leased")
           .filter(arguments::isOn)
           .forEach(name -> words.add("--" + name));
+      words.add(
+          "--plan="
+              + reviewed
+                  .orElse(new ReviewedPlan(plan.revision(), plan.absentKeys(), checksum))
+                  .text());
       String file = arguments.words().getFirst();
       words.add(1, file.matches("-.+") ? "./" + file : file);
       return command(words);

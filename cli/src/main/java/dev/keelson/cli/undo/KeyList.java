@@ -2,6 +2,7 @@ package dev.keelson.cli.undo;
 
 import java.util.EnumMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
@@ -10,13 +11,22 @@ final class KeyList implements Iterable<Step>, AutoCloseable {
   private final SortedSpool<Step> steps;
   private final Map<Action, Long> counts = new EnumMap<>(Action.class);
 
-  KeyList(SortedSpool.Space space) {
+  private final boolean withValues;
+
+  KeyList(SortedSpool.Space space, boolean withValues) {
+    this.withValues = withValues;
     steps = new SortedSpool<>(space, Step.LIST_ORDER, Step::read);
   }
 
   void add(Step step) {
-    steps.add(step.listed(step.action(), step.found()));
+    steps.add(
+        withValues && step.action().writes() ? step : step.listed(step.action(), step.found()));
     counts.merge(step.action(), 1L, Long::sum);
+  }
+
+  /** Empty unless the user has asked for values. */
+  List<String> diff(Step step) {
+    return withValues ? ValueDiff.of(step) : List.of();
   }
 
   long count(Action action) {

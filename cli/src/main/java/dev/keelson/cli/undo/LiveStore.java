@@ -17,6 +17,8 @@ import dev.keelson.api.inspect.InspectGrpc;
 import dev.keelson.api.mvccpb.Event;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.timeline.CurrentTimelineRequest;
+import dev.keelson.api.timeline.TimelineGrpc;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Failures;
 import dev.keelson.cli.ctl.KeySpan;
@@ -57,6 +59,7 @@ public final class LiveStore {
   private final Map<Long, Boolean> leases = new HashMap<>();
   private final String neededPermission;
   private boolean streamsRanges = true;
+  private long clusterId;
 
   /**
    * How far a watch got.
@@ -109,6 +112,7 @@ public final class LiveStore {
     var header = read(KVGrpc.getRangeMethod(), request).getHeader();
     // A plan only fits the cluster from which it was read, and may wait long for confirmation.
     session.requireCluster(header.getClusterId());
+    clusterId = header.getClusterId();
     return header.getRevision();
   }
 
@@ -128,6 +132,18 @@ public final class LiveStore {
     long revision = revision(scope);
     var _ = range(KeySpan.single(scope.watched().getFirst().key()), revision, _ -> {});
     return streamsRanges;
+  }
+
+  /** Names the history to which {@link #revision} belongs. A restore of Keelson changes it. */
+  String identity() throws CtlException {
+    try {
+      return clusterId
+          + "/"
+          + read(TimelineGrpc.getCurrentMethod(), CurrentTimelineRequest.getDefaultInstance())
+              .getId();
+    } catch (UnsupportedException | AccessDeniedException e) {
+      return clusterId + "/";
+    }
   }
 
   /** The name that the cluster reports; empty if it has none. */

@@ -14,7 +14,7 @@ final class Outcome implements AutoCloseable {
   private Optional<History.Gap> gap = Optional.empty();
 
   Outcome(SortedSpool.Space space) {
-    skipped = new KeyList(space);
+    skipped = new KeyList(space, false);
   }
 
   void addWritten(Step step, long revision) {

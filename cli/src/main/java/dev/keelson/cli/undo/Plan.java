@@ -11,6 +11,7 @@ final class Plan implements AutoCloseable {
   private final KeyList keys;
   private long writeBytes;
   private long unchanged;
+  private long absentKeys;
   private boolean writesLeases;
 
   /**
@@ -18,18 +19,24 @@ final class Plan implements AutoCloseable {
    *
    * @param gap later revisions that could not be searched for deletes
    */
-  Plan(long revision, Scope scope, Optional<History.Gap> gap, SortedSpool.Space space) {
+  Plan(
+      long revision,
+      Scope scope,
+      Optional<History.Gap> gap,
+      SortedSpool.Space space,
+      boolean listsValues) {
     this.revision = revision;
     this.scope = scope;
     this.gap = gap;
     this.writes = new SortedSpool<>(space, Step.WRITE_ORDER, Step::read);
-    this.keys = new KeyList(space);
+    this.keys = new KeyList(space, listsValues);
   }
 
   void add(Step step) {
     keys.add(step);
     if (step.action().writes()) {
-      writes.add(step);
+      writes.add(
+          new Step(step.action(), step.wanted(), step.found().withoutValue(), step.addedBytes()));
       writeBytes += Batch.bytes(step);
       writesLeases |= step.lease() != 0 || step.found().kv().getLease() != 0;
     }
@@ -37,6 +44,15 @@ final class Plan implements AutoCloseable {
 
   void addUnchanged() {
     unchanged++;
+  }
+
+  void addAbsent() {
+    absentKeys++;
+  }
+
+  /** The keys of an imported file that do not exist, or were created after the reviewed plan. */
+  long absentKeys() {
+    return absentKeys;
   }
 
   long revision() {

@@ -9,7 +9,8 @@ import dev.keelson.cli.undo.UndoCommand.Tuning;
 import java.util.Optional;
 
 /** Takes a goal from its plan to its outcome, for {@code undo} and {@code import}. */
-record PlanRun(Session session, Tuning tuning, Mode mode, int batchKeys) {
+record PlanRun(
+    Session session, Tuning tuning, Mode mode, int batchKeys, boolean diff, long maxDeletes) {
   private static final int PLAN_ATTEMPTS = 3;
 
   /** Whether the plan is written. */
@@ -34,7 +35,17 @@ record PlanRun(Session session, Tuning tuning, Mode mode, int batchKeys) {
               + " asks for confirmation, which needs a terminal. Add --dry-run to see the plan, or"
               + " --yes to apply it");
     }
-    return new PlanRun(session, tuning, mode, (int) batch);
+    String deletes = arguments.text("max-deletes");
+    if (arguments.isGiven("max-deletes") && !deletes.matches("[0-9]{1,18}")) {
+      throw CtlException.badArgs("--max-deletes must be a number of keys, such as 0 or 10");
+    }
+    return new PlanRun(
+        session,
+        tuning,
+        mode,
+        (int) batch,
+        arguments.isOn("diff"),
+        deletes.isEmpty() ? Long.MAX_VALUE : Long.parseLong(deletes));
   }
 
   /**
@@ -60,7 +71,7 @@ record PlanRun(Session session, Tuning tuning, Mode mode, int batchKeys) {
   private Plan plan(Goal goal, LiveStore store, Optional<History> history) throws CtlException {
     for (int attempt = 0; attempt < PLAN_ATTEMPTS; attempt++) {
       try (var planner = new Planner(goal, store, history, tuning.space())) {
-        var plan = planner.plan();
+        var plan = planner.plan(diff);
         if (plan.isPresent()) {
           return plan.get();
         }

@@ -67,7 +67,7 @@ final class Planner implements AutoCloseable {
   }
 
   /** Empty if a compaction removed the current keys while they were read. */
-  Optional<Plan> plan() throws CtlException {
+  Optional<Plan> plan(boolean listsValues) throws CtlException {
     Scope scope = goal instanceof Goal.Revert revert ? changedBy(revert) : goal.scope();
     if (goal instanceof Goal.Import file) {
       file.keys().accept(this::add);
@@ -90,15 +90,33 @@ final class Planner implements AutoCloseable {
         return Optional.empty();
       }
     }
-    var plan = new Plan(revision, scope, laterChanges(scope, revision), space);
+    Optional<ReviewedPlan> reviewed =
+        goal instanceof Goal.Import file ? file.reviewed() : Optional.empty();
+    boolean isCompacted = reviewed.isPresent() && !addKeysAt(reviewed.get().revision(), scope);
+    var plan = new Plan(revision, scope, laterChanges(scope, revision), space, listsValues);
     try {
       decide(plan);
+      if (isCompacted && plan.absentKeys() != reviewed.orElseThrow().absentKeys()) {
+        throw CtlException.failed(
+            "keys of the file were deleted after the plan, and its revision is compacted. "
+                + ReviewedPlan.AGAIN);
+      }
       requireAllMatched();
       return Optional.of(plan);
     } catch (CtlException | RuntimeException e) {
       plan.close();
       throw e;
     }
+  }
+
+  /** Returns false if the revision is compacted. */
+  private boolean addKeysAt(long revision, Scope scope) throws CtlException {
+    for (KeySpan span : scope.read()) {
+      if (!store.range(span, revision, version -> add(version.withoutValue()))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private void requireAllMatched() throws CtlException {
@@ -210,7 +228,7 @@ final class Planner implements AutoCloseable {
     /** The last of the changes that are reverted. */
     private @Nullable Version reverted;
 
-    /** The last change that must not be overwritten. */
+    /** The last change that must not be overwritten. For an import, the reviewed version. */
     private @Nullable Version newer;
 
     KeyPast(ByteString key) {
@@ -242,6 +260,10 @@ final class Planner implements AutoCloseable {
       if (!wanted.exists() && !file.prune()) {
         return;
       }
+      long reviewed = file.reviewed().map(ReviewedPlan::revision).orElse(Long.MAX_VALUE);
+      if (wanted.exists() && (!current.exists() || current.kv().getCreateRevision() > reviewed)) {
+        plan.addAbsent();
+      }
       long lease = current.kv().getLease();
       Version written = wanted.exists() ? wanted.withLease(lease) : wanted;
       if (current.hasContentOf(written)) {
@@ -249,19 +271,16 @@ final class Planner implements AutoCloseable {
         return;
       }
       Action action;
-      if (!file.includeLeased() && (lease != 0 || wanted.kv().getLease() != 0)) {
+      if (current.exists() ? current.revision() > reviewed : newer != null) {
+        action = Action.CONFLICT;
+      } else if (!file.includeLeased() && (lease != 0 || wanted.kv().getLease() != 0)) {
         action = Action.LEASED;
       } else if (current.exists()) {
         action = wanted.exists() ? Action.OVERWRITE : Action.DELETE;
       } else {
         action = wanted.isLockKey() ? Action.LOCK : Action.CREATE;
       }
-      plan.add(
-          new Step(
-              action,
-              written,
-              current.withoutValue(),
-              written.quotaBytes() - current.quotaBytes()));
+      plan.add(new Step(action, written, current, written.quotaBytes() - current.quotaBytes()));
     }
 
     void decide(Plan plan) throws CtlException {
@@ -279,7 +298,7 @@ final class Planner implements AutoCloseable {
       if (!current.hasContentOf(wanted)) {
         Version found = current.exists() || newer == null ? current : newer;
         long addedBytes = wanted.quotaBytes() - current.quotaBytes();
-        plan.add(new Step(action(), wanted, found.withoutValue(), addedBytes));
+        plan.add(new Step(action(), wanted, found, addedBytes));
       } else if (current.exists() || reverted != null) {
         plan.addUnchanged();
       }

@@ -203,7 +203,9 @@ final class Request implements FollowUps {
       flags.add(INCLUDE_LEASED);
     }
     return command(
-        arguments.words(), flags, List.of("prefix", "backups", "identity", "batch-size"));
+        arguments.words(),
+        flags,
+        List.of("prefix", "backups", "identity", "batch-size", "max-deletes"));
   }
 
   @Override

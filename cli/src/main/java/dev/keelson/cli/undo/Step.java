@@ -10,7 +10,7 @@ import java.util.Comparator;
  * The plan for one key.
  *
  * @param wanted the key's earlier state
- * @param found its last known change, without the value; revision 0 if that is not known
+ * @param found its last known change; revision 0 if that is not known
  * @param addedBytes what the write adds to a quota by prefix; negative if it frees bytes
  */
 record Step(Action action, Version wanted, Version found, long addedBytes)

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** Prints a plan and its outcome for people. It never prints a value. */
+/** Prints a plan and its outcome for people. */
 final class TextReport {
   /** Of each action, on a terminal. */
   static final long SHORT_LIST = 20;
@@ -68,6 +68,8 @@ final class TextReport {
       }
       if (shown < listed) {
         out.accept("  " + Escaped.line(step.key()) + detail(step) + lease(step));
+        keys.diff(step)
+            .forEach(line -> out.accept("      " + Escaped.block(line).replace("\r", "\\r")));
       } else if (shown == listed) {
         out.accept("  ... and %s more (--dry-run lists all)".formatted(number(count - listed)));
       }

@@ -86,7 +86,9 @@ public final class UndoCommand implements CtlCommand {
             "keep-after", "", "with --to, skip keys that changed after this time or revision"),
         Flag.text("prefix", "", "revert only the revision's changes to keys with this prefix"),
         Flag.on("include-leased", "also change keys of live leases, such as locks that are held"),
+        KeyImport.MAX_DELETES,
         KeyImport.DRY_RUN,
+        KeyImport.DIFF,
         KeyImport.YES,
         Flag.text(
             "backups",

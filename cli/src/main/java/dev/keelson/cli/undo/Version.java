@@ -6,6 +6,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.stream.Stream;
 
 /**
  * A key as one revision left it.
@@ -49,7 +50,13 @@ record Version(KeyValue kv) implements SortedSpool.Item {
   /** Locks and elections name each key after its lease, as in {@code /lock/694d7a5c}. */
   boolean isLockKey() {
     return kv.getLease() != 0
-        && key().endsWith(ByteString.copyFromUtf8("/" + Long.toString(kv.getLease(), 16)));
+        && Stream.of("", "/read", "/write")
+            .anyMatch(
+                mode ->
+                    key()
+                        .endsWith(
+                            ByteString.copyFromUtf8(
+                                "/" + Long.toString(kv.getLease(), 16) + mode)));
   }
 
   Version withLease(long lease) {

@@ -105,7 +105,7 @@ class ClientQuotaTest {
       String as = " --user=" + user + ":pw --endpoints=" + cluster.endpoint(random.nextInt(3));
       if (blocks.size() < 1 + random.nextInt(3)) {
         String selector = SELECTORS.get(random.nextInt(SELECTORS.size()));
-        set("--block --client=" + selector + (random.nextBoolean() ? " --for=1h" : ""));
+        set("--block --client=" + selector + (random.nextBoolean() ? " --for=1d" : ""));
         blocks.add(selector);
       } else {
         String selector = blocks.stream().sorted().toList().get(random.nextInt(blocks.size()));

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.Put;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -129,5 +132,44 @@ class EditCommandTest {
     assertThat(run.said()).contains("the key has changed");
     assertThat(keptText(run)).isEqualTo("mine");
     assertThat(value("/shared")).isEqualTo("theirs");
+  }
+
+  @Test
+  void valueIsWhatWasTypedOrStaysUnchangedHoweverTheEditorSaves() throws IOException {
+    var random = new Random(Seeds.one(EditCommandTest.class));
+    Path saved = directory.resolve("saved");
+    var editor = withEditor("cat " + saved + " >\"$1\"");
+    for (int round = 0; round < 60; round++) {
+      boolean json = random.nextBoolean();
+      String end = random.nextBoolean() ? "\n" : "";
+      String template = (json ? "{\n\"a\": \"%s\"}" : "# note\na=%s") + end;
+      String word = List.of("plain", "café", "a\"b", "two\nlines").get(random.nextInt(4));
+      String before = template.replace("%s", "old");
+      String typed = template.replace("%s", word);
+      var charset =
+          List.of(UTF_8, UTF_8, StandardCharsets.ISO_8859_1, StandardCharsets.UTF_16LE)
+              .get(random.nextInt(4));
+      boolean latin = charset.equals(StandardCharsets.ISO_8859_1);
+      String text =
+          (!latin && random.nextBoolean() ? Character.toString(0xfeff) : "")
+              + typed
+              + (end.isEmpty() && random.nextBoolean() ? "\n" : "");
+      Files.writeString(saved, random.nextBoolean() ? text.replace("\n", "\r\n") : text, charset);
+      client.kv().put("/typed", before);
+
+      Run run = Run.of("edit /typed", editor);
+
+      boolean wide = charset.equals(StandardCharsets.UTF_16LE);
+      boolean refused =
+          wide || (latin && word.equals("café")) || (json && !word.matches("\\p{L}+"));
+      assertThat(value("/typed")).as(run.said()).isEqualTo(refused ? before : typed);
+      assertThat(run.exitCode()).isEqualTo(refused ? 1 : 0);
+      if (refused) {
+        assertThat(run.said()).contains(wide ? "line 1" : "line 2");
+        Path kept = Path.of(run.said().replaceFirst("(?s).* < (\\S+)\n.*", "$1"));
+        assertThat(kept).hasSameBinaryContentAs(saved);
+        Files.delete(kept);
+      }
+    }
   }
 }

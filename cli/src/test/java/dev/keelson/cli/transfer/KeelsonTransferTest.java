@@ -4,15 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.cli.ctl.TestMember;
+import dev.keelson.client.Delete;
+import dev.keelson.client.Put;
+import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
+@Tag("safety")
 class KeelsonTransferTest extends TransferContract {
   private Optional<TestMember> member = Optional.empty();
 
@@ -126,5 +137,86 @@ class KeelsonTransferTest extends TransferContract {
       assertThat(run.exitCode()).isEqualTo(3);
     }
     assertThat(ok("get / --prefix")).isEmpty();
+  }
+
+  @Test
+  void diffShowsTheValuesAndAnEditedFileIsNotTheReviewedPlan() throws IOException {
+    client().kv().put("/a/1", "same\nold\n");
+    client().kv().put("/registry/secrets/a", "old password");
+    String edited = export("/").replace("old", "new");
+    Files.writeString(file(), edited);
+    assertThat(ok("import FILE --dry-run")).doesNotContain("+new");
+    assertThat(ok("import FILE --dry-run --diff -w json")).contains("-old\\n+new");
+    String plan = ok("import FILE --dry-run --diff");
+    assertThat(plan)
+        .containsSubsequence("/a/1", " same", "-old", "+new", "masked")
+        .doesNotContain("password");
+
+    Files.writeString(file(), edited.replace("same", "other"));
+    assertThat(run(printedCommand(plan)).said()).contains("not those of the plan");
+    Files.writeString(file(), edited.replace("\n", "\r\n"));
+    ok(printedCommand(plan));
+
+    assertThat(ok("undo /a/ --to=3 --dry-run --diff")).containsSubsequence("-new", "+old");
+  }
+
+  @Test
+  void emptyExportWarnsAndMaxDeletesStopsIt() throws IOException {
+    ok("put /prod/1 a");
+    ok("put /prod/2 b");
+    assertThat(ok("export /typo/")).contains("Warning: the export is empty");
+    Files.writeString(file(), export("/typo/"));
+    String command = "import FILE --dest-prefix=/prod/ --prune --yes";
+
+    assertThat(run(command + " --max-deletes=1").exitCode()).isOne();
+    assertThat(run("undo 2 --yes --max-deletes=0").said()).contains("exceeds --max-deletes=0");
+    assertThat(stored("/prod/")).hasSize(2);
+    assertThat(ok(command)).contains("deletes ALL keys", "2 keys deleted");
+  }
+
+  @Test
+  void undoLeavesTheKeyOfAReadWriteLockDeleted() {
+    long lease = client().leases().grant(Duration.ofHours(1)).id();
+    String key = "lock/" + Long.toHexString(lease) + "/write";
+    client().kv().run(Put.of(key, "").withLease(lease));
+    client().kv().delete(key);
+
+    assertThat(run("undo 3 --yes").said()).contains("Skip 1 key of a live lease");
+  }
+
+  @Test
+  void typedValueIsNotTakenForBase64() throws IOException {
+    for (String word : List.of("enabled", "disabled", "true", "8080", "no==")) {
+      Files.writeString(file(), "[\n{\"key\":\"a\",\"flags\":0,\"value\":\"" + word + "\"}]");
+      assertThat(run("import FILE --yes").said()).contains("line 2", "Base64");
+    }
+    Files.writeString(
+        file(),
+        "{\"header\":{},\"kvs\":[{\"key\":\"YQ==\",\"value\":\"YQ==\"},\n"
+            + "{\"key\":\"Yg==\",\"vlaue\":\"YQ==\"}]}");
+    assertThat(run("import FILE --yes").said()).contains("line 2: the entry has an unknown field");
+    assertThat(stored("")).isEmpty();
+  }
+
+  @Test
+  void pageAndCommandAgreeOnEditedFiles() throws Exception {
+    var random = new Random(Seeds.one(KeelsonTransferTest.class));
+    var files = new ArrayList<Path>();
+    for (int i = 0; i < Tier.choose(300, 3_000); i++) {
+      files.add(Files.write(directory.resolve(i + ".json"), EditedFiles.any(random)));
+    }
+    List<String> page = EditedFiles.readByThePage(files);
+
+    for (int i = 0; i < files.size(); i++) {
+      Run run = run("import --yes " + files.get(i));
+      String read =
+          run.exitCode() == 3 && run.said().contains(", line ") ? "refused" : stored("").toString();
+      assertThat(page.get(i))
+          .as("%s%n%s", Files.readString(files.get(i), StandardCharsets.ISO_8859_1), run.said())
+          .isEqualTo(read);
+      if (!read.equals("refused")) {
+        client().kv().run(Delete.prefix(""));
+      }
+    }
   }
 }

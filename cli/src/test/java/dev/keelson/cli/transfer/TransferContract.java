@@ -18,10 +18,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -116,7 +118,7 @@ public abstract class TransferContract {
   }
 
   /** In hexadecimal, without the prefix. */
-  private Map<String, String> stored(String prefix) {
+  protected final Map<String, String> stored(String prefix) {
     var keys = new TreeMap<String, String>();
     for (var kv : client.kv().run(Get.prefix(prefix)).keyValues()) {
       keys.put(
@@ -202,6 +204,69 @@ public abstract class TransferContract {
       undo(said.replaceFirst("(?s).*To undo this import: keelson (.*?)\n.*", "$1"));
       assertThat(stored("/to/")).isEqualTo(before);
     }
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void printedCommandWritesOnlyTheReviewedPlan(long seed) throws IOException {
+    var random = new Random(seed);
+    for (int round = 0; round < 12; round++) {
+      changeAny("/from/", 8, random);
+      changeAny("/to/", 8, random);
+      Files.writeString(file(), export("/from/"));
+      client.kv().put("/to/pruned", "x");
+      var exported = stored("/from/");
+      var reviewed = stored("/to/");
+      String apply = printedCommand(ok("import FILE --dest-prefix=/to/ --prune --dry-run"));
+      var touched = changeAny("/to/", 3, random);
+      boolean compacted = random.nextBoolean();
+      if (compacted) {
+        client.kv().compact(client.kv().put("other", ""));
+      }
+      var before = stored("/to/");
+
+      Run run = run(apply);
+
+      var expected = new TreeMap<>(exported);
+      for (String key : touched) {
+        if (before.containsKey(key)) {
+          expected.put(key, before.get(key));
+        } else if (reviewed.containsKey(key)) {
+          expected.remove(key);
+        }
+      }
+      boolean refused =
+          compacted
+              && touched.stream()
+                  .anyMatch(
+                      key ->
+                          exported.containsKey(key)
+                              && reviewed.containsKey(key)
+                              && !before.containsKey(key));
+      assertThat(stored("/to/")).as(run.said()).isEqualTo(refused ? before : expected);
+      assertThat(run.exitCode()).isEqualTo(refused ? 1 : expected.equals(exported) ? 0 : 6);
+    }
+  }
+
+  protected static String printedCommand(String said) {
+    return said.replaceFirst("(?s).*To apply this plan: keelson (.*?)\n.*", "$1") + " --yes";
+  }
+
+  /** Writes or deletes distinct keys, and returns them as {@link #stored} does. */
+  private Set<String> changeAny(String prefix, int tries, Random random) {
+    var touched = new HashSet<String>();
+    for (int i = 0; i < tries; i++) {
+      String name = "k" + random.nextInt(6);
+      if (!touched.add(hex(ByteString.copyFromUtf8(name)))) {
+        continue;
+      }
+      if (random.nextInt(3) == 0) {
+        client.kv().delete(prefix + name);
+      } else {
+        client.kv().put(prefix + name, "v" + random.nextInt(3));
+      }
+    }
+    return touched;
   }
 
   private void undo(String command) throws IOException {

@@ -90,7 +90,7 @@ export async function planUndo({ revision: undone, prefix, includeLeased, mayWri
   function actionOf(key, wanted, current) {
     if (deletedAgain.found.has(key) || current?.mod_revision !== (changed.get(key) ? undefined : undone)) return 'conflict';
     if (ended.has(wanted?.lease)) return 'lease_ended';
-    const isLock = wanted?.lease && key.endsWith(`/${big(wanted.lease).toString(16)}`);
+    const isLock = wanted?.lease && key.replace(/\/(read|write)$/, '').endsWith(`/${big(wanted.lease).toString(16)}`);
     if (!includeLeased && (current?.lease || isLock)) return 'live_lease';
     if (!mayWrite(key)) return 'denied';
     return wanted ? (current ? 'overwrite' : 'restore') : 'delete';

@@ -66,7 +66,7 @@ export function Keys({ params }) {
         ${detail}
       </section>
       ${dialog === 'new' && html`<${NewKeyDialog} prefix=${key ? parentOf(key) : (prefix ?? root)} onClose=${close} />`}
-      ${dialog === 'import' && html`<${ImportDialog} prefix=${prefix} onClose=${close} />`}
+      ${dialog === 'import' && html`<${ImportDialog} onClose=${close} />`}
       ${dialog === 'time' && html`<${AsOfDialog} at=${at} onClose=${close} />`}
     </div>`;
 }

@@ -37,11 +37,14 @@ export function LargestPrefixes() {
     <//>`;
 }
 
+/** Open consoles and probes make many calls, but read and write no keys. @param {{load?: Api.Load}} row */
+const usesKeys = ({ load }) => (load?.reads || load?.writes ? 1 : 0);
+
 export function BusiestClients() {
-  const loaded = useLoad((signal) => clients({ limit: ROWS + 1, window_seconds: 60 }, signal), []);
+  const loaded = useLoad((signal) => clients({ limit: 4 * ROWS, window_seconds: 60 }, signal), []);
   const render = (/** @type {Api.Clients} */ { clients: rows }) =>
     rows
-      ? table(rows, [
+      ? table([...rows].sort((a, b) => usesKeys(b) - usesKeys(a)).slice(0, ROWS + 1), [
           ['Client', clientLink, 'wide'],
           ['Reads/s', ({ load }) => rate(load?.reads), 'n'],
           ['Writes/s', ({ load }) => rate(load?.writes), 'n'],

@@ -1,0 +1,36 @@
+package dev.keelson.cli.undo;
+
+import com.google.protobuf.ByteString;
+import dev.keelson.cli.history.UnifiedDiff;
+import dev.keelson.server.support.values.ValueDecoder;
+import java.util.List;
+
+/** Shows how a step changes the value of its key. */
+final class ValueDiff {
+  private static final ValueDecoder DECODER = new ValueDecoder(List.of());
+
+  private ValueDiff() {}
+
+  /** Returns the lines of a unified diff, or one line that describes values that are not shown. */
+  static List<String> of(Step step) {
+    ByteString before = step.found().kv().getValue();
+    ByteString after = step.wanted().kv().getValue();
+    if (before.equals(after)) {
+      return List.of();
+    }
+    boolean masked = DECODER.isMasked(step.key(), before) || DECODER.isMasked(step.key(), after);
+    if (masked || !isText(before) || !isText(after)) {
+      return List.of(
+          "(%s: %s bytes before, %s after)"
+              .formatted(
+                  masked ? "masked Secret" : "binary",
+                  TextReport.number(before.size()),
+                  TextReport.number(after.size())));
+    }
+    return UnifiedDiff.of(before.toStringUtf8(), after.toStringUtf8());
+  }
+
+  private static boolean isText(ByteString value) {
+    return value.isValidUtf8() && value.toStringUtf8().indexOf(0) < 0;
+  }
+}
