@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  *
  * @param position the order of the elements, which an undo or an import does not change
  * @param deliveries those before the key was created; each later one raises the key's version
- * @param tag makes the key unique; for a reserved element, the ID of its lease
+ * @param tag makes the key unique; for a reserved element, it identifies the lease
  */
 record ElementId(long position, int deliveries, long tag) {
   /** Sorts after the UUIDs. */

@@ -156,7 +156,9 @@ final class QueueClaims {
         KeyValue stored = found.of(read).first().orElseThrow();
         var id = ElementId.of(keys.elements(), stored);
         Bytes key =
-            id.withDeliveries(id.deliveries() + 1).withTag(lease.id()).under(keys.reserved());
+            id.withDeliveries(id.deliveries() + 1)
+                .withTag(keys.leaseTag(lease.id()))
+                .under(keys.reserved());
         TxnResult moved =
             kv.run(QueueKeys.move(keys.ifFree(stored).and(key).isAbsent(), stored, key));
         if (!moved.succeeded()) {

@@ -29,6 +29,14 @@ record QueueKeys(Bytes elements, Bytes claims, Bytes reserved, Bytes failed, Byt
     return claims.plus(idOf(element));
   }
 
+  /**
+   * Converts the ID of a lease to the tag of a reserved element, and back. The tag depends on the
+   * queue, so that the lease does not also hold the element in an imported copy.
+   */
+  long leaseTag(long id) {
+    return id ^ Integer.toUnsignedLong(reserved.utf8().hashCode());
+  }
+
   Txn ifFree(KeyValue element) {
     return Txn.when(claimOf(element.key())).isAbsent().and(element.key()).isStill(element);
   }

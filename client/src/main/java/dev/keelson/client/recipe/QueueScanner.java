@@ -147,7 +147,7 @@ final class QueueScanner {
     boolean returned = false;
     for (KeyValue element : reserved) {
       attempt.retryAfter(SCAN_INTERVAL); // no key has the lease, so its end causes no event
-      long lease = ElementId.of(keys.reserved(), element).tag();
+      long lease = keys.leaseTag(ElementId.of(keys.reserved(), element).tag());
       leasesInUse.accept(lease);
       if (leaseChecks.containsKey(lease)) {
         continue;

@@ -46,7 +46,7 @@ record Settlement(QueueClaims queue, QueueClaims.Held held) {
           timer == 0
               ? id().withTag(UUID.randomUUID().getLeastSignificantBits())
                   .under(queue.keys.elements())
-              : id().withTag(timer).under(queue.keys.reserved());
+              : id().withTag(queue.keys.leaseTag(timer)).under(queue.keys.reserved());
       end(QueueKeys.move(Txn.of(), held.element(), next));
     } else {
       end(Txn.of(timer == 0 ? Delete.key(claim) : Put.keepingValue(claim, timer)));

@@ -3,6 +3,7 @@ package dev.keelson.client.recipe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.client.Codec;
+import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.Quota;
 import dev.keelson.client.StoreUnderTest;
@@ -41,6 +42,11 @@ class KeelsonQueueTest extends QueueContract {
       assertThat(new AcknowledgedQueue<>(other, "full", Codec.LONG).take().element()).isOne();
       assertThat(queue.take(Duration.ZERO)).isEmpty();
       assertThat(new ReleasedQueue(root(), "full").poll()).isEmpty();
+      for (var kv : root().kv().run(Get.prefix("full/")).keyValues()) {
+        root().kv().put(kv.key().utf8().replace("full/", "copy/"), kv.text());
+      }
+      assertThat(new AcknowledgedQueue<>(root(), "copy", Codec.LONG).take(Duration.ZERO))
+          .isPresent();
     }
 
     assertThat(queue.take(LONG).map(Delivery::deliveryCount)).contains(2);

@@ -3,6 +3,7 @@ package com.example;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.keelson.client.KeelsonClient;
 import dev.keelson.testkit.Endpoints;
 import dev.keelson.testkit.KeelsonCluster;
 import java.time.Duration;
@@ -51,6 +52,8 @@ class GreeterTest {
                   .uri(IS_GATEWAY ? "/greeter/instance" : "http://greeter/instance")
                   .retrieve()
                   .body(String.class);
+      // A change of the configuration must not break the routes.
+      caller.getBean(KeelsonClient.class).kv().put("config/greeting", "hello");
       instances.add(start("greeter"));
       await().atMost(LONG).ignoreExceptions().until(() -> call.get() != null);
       for (int i = 0; i < 4; i++) {
@@ -100,6 +103,7 @@ class GreeterTest {
         "--spring.application.name=" + name,
         "--keelson.endpoints=" + String.join(",", endpoints),
         "--keelson.health.timeout=60s",
+        "--spring.config.import=optional:keelson:config/",
         "--spring.cloud.gateway.server.webflux.discovery.locator.enabled=true",
         "--management.endpoint.health.show-details=always",
         "--server.address=127.0.0.1",

@@ -60,6 +60,15 @@ final class ConfigDocuments {
           format == Format.YAML
               ? new YamlPropertySourceLoader().load("yaml", resource(text))
               : new PropertiesPropertySourceLoader().load("properties", resource(escape(text)));
+      // Boot binds a text without any "name: value", such as "a:1", to the property "document".
+      if (format == Format.YAML
+          && !text.contains("document")
+          && parts.stream()
+              .anyMatch(
+                  part ->
+                      part.containsProperty("document") || part.containsProperty("document[0]"))) {
+        throw new IOException("the document is not a map");
+      }
       return parts.stream()
           .filter(part -> isActive(part, environment))
           .map(ConfigDocuments::values)

@@ -4,6 +4,7 @@ import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
 import java.util.List;
+import java.util.Map;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
@@ -15,10 +16,21 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 
 /** Reads the {@code keelson:} imports at startup, with a client that it closes afterwards. */
 final class ConfigPreloader
     implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
+  /**
+   * A refresh of Spring Cloud 2026.0 clears the predicates of the gateway's discovered routes. The
+   * first class is Spring Cloud's own default.
+   */
+  private static final Map<String, Object> REFRESH_DEFAULTS =
+      Map.of(
+          "spring.cloud.refresh.never-refreshable",
+          "com.zaxxer.hikari.HikariDataSource,"
+              + "org.springframework.cloud.gateway.discovery.DiscoveryLocatorProperties");
+
   /** After Boot has loaded its configuration files (+10), and before it sets up logging (+20). */
   @Override
   public int getOrder() {
@@ -34,6 +46,9 @@ final class ConfigPreloader
     if (config.locations().isEmpty()) {
       return;
     }
+    environment
+        .getPropertySources()
+        .addLast(new MapPropertySource("refresh defaults of Keelson", REFRESH_DEFAULTS));
     Binder binder = Binder.get(environment);
     var properties = binder.bindOrCreate("keelson", KeelsonProperties.class);
     if (properties.isEnabled() && properties.getConfig().isPreload()) {

@@ -3,6 +3,9 @@ package dev.keelson.spring.boot;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.spring.cloud.KeelsonDiscoveryClient;
 import dev.keelson.spring.cloud.KeelsonReactiveDiscoveryClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -42,8 +45,17 @@ public final class KeelsonDiscoveryAutoConfiguration {
     KeelsonDiscoveryClient keelsonDiscoveryClient(
         KeelsonClient client, KeelsonProperties properties, ApplicationContext context) {
       var discovery = new KeelsonDiscoveryClient(client, properties.getDiscovery().getPrefix());
-      // Spring Cloud Gateway reloads its routes when the value of this event changes.
-      discovery.onChange(services -> context.publishEvent(new HeartbeatEvent(discovery, services)));
+      // The gateway reloads its routes when this value changes. Its reloads can overlap, and an
+      // older result then wins, so each change is announced twice.
+      Runnable announce = () -> context.publishEvent(new HeartbeatEvent(discovery, new Object()));
+      var known = new AtomicReference<List<String>>();
+      discovery.onChange(
+          services -> {
+            if (!services.equals(known.getAndSet(services))) {
+              client.coordination().schedule(Duration.ofSeconds(2), announce);
+              announce.run();
+            }
+          });
       return discovery;
     }
   }

@@ -27,6 +27,11 @@ public final class KeelsonReactiveDiscoveryClient implements ReactiveDiscoveryCl
   }
 
   @Override
+  public int getOrder() {
+    return discovery.getOrder();
+  }
+
+  @Override
   public Flux<ServiceInstance> getInstances(String serviceId) {
     return lookUp(() -> discovery.getInstances(serviceId));
   }

@@ -183,6 +183,8 @@ only-dev: 1
     try (var context =
         start(Minimal.class, "keelson:shop/,keelson:plain/", "spring.profiles.active=prod")) {
       var environment = context.getEnvironment();
+      // With this property, Boot 3.5 binds an empty list.
+      assertThat(environment.getProperty("hosts.")).isNull();
       assertThat(Binder.get(environment).bind("hosts", String[].class).get())
           .containsExactly("a", "b");
       assertThat(Binder.get(environment).bind("zones", String[].class).get()).containsExactly("z");
@@ -219,6 +221,9 @@ only-dev: 1
         .hasMessageContaining("shop/data is not valid YAML at line 2")
         .hasMessageNotContaining("cret")
         .hasNoCause();
+    put("shop/data", "a:1");
+    assertThatThrownBy(() -> start(Minimal.class, "keelson:shop/", "keelson.config.format=yaml"))
+        .hasMessageContaining("not valid YAML");
   }
 
   @Test
