@@ -276,7 +276,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
         flags.add("--" + flag.name() + "=" + arguments.text(flag.name()));
       }
     }
-    if (flags.stream().anyMatch(flag -> flag.contains("https://"))) {
+    if (flags.stream().anyMatch(flag -> flag.contains("https://") || flag.contains("unixs://"))) {
       flags.add("--peer-auto-tls"); // certificates are for the member to show once it runs
     }
     return ServerConfig.of(flags.toArray(String[]::new));

@@ -184,4 +184,19 @@ class EtcdutlTest {
                     + file
                     + ": end: the file is truncated: found 1000000 of 2142208 bytes\n"));
   }
+
+  @Test
+  void restoreAcceptsThePeerSocketOfKops() {
+    String url = "unixs://127.0.0.1:8003";
+    Run restore =
+        run(
+            "snapshot",
+            "restore",
+            file.toString(),
+            "--data-dir=" + folder.resolve("kops"),
+            "--initial-cluster=default=" + url,
+            "--initial-advertise-peer-urls=" + url);
+
+    assertThat(restore.exitCode()).as(restore.said()).isZero();
+  }
 }

@@ -1,6 +1,7 @@
 package dev.keelson.client.socket;
 
 import dev.keelson.client.socket.SocketTransport.Target;
+import dev.keelson.tls.UnixSocket;
 import io.grpc.Status;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -10,7 +11,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.BlockingQueue;
@@ -93,7 +96,7 @@ final class ConnectionSocket {
   private Socket connect() throws IOException {
     Path file = target.unixSocket();
     if (file != null) {
-      var local = new UnixSocket(file);
+      var local = new UnixSocket(SocketChannel.open(UnixDomainSocketAddress.of(file)));
       socket = local;
       return target.security().over(local, target.host(), target.port());
     }

@@ -18,18 +18,18 @@ public record PeerUrl(boolean isSecure, String host, int port) {
   private static final int NO_PORT = -1;
 
   /** As in etcd, {@code unix://name:1} is the file {@code name:1} in the working directory. */
-  private static final Pattern SOCKET_FILE = Pattern.compile("unix://([^\\p{Cntrl},]{1,107})");
+  private static final Pattern SOCKET_FILE = Pattern.compile("unixs?://([^\\p{Cntrl},]{1,107})");
 
   /** Not by {@link java.net.URI}: it knows no host with an underscore, and containers have them. */
   private static final Pattern FORM =
       Pattern.compile(
           "(?i)http(s)?://(?:\\[([0-9a-f:.]+(?:%[\\w.~-]+)?)]|([a-z0-9_][a-z0-9_.-]*)):(\\d{1,5})");
 
-  /** Empty if the text is not {@code http://host:port}, https, or {@code unix://path}. */
+  /** Empty if the text is not {@code http://host:port}, https, {@code unix://path} or unixs. */
   public static Optional<PeerUrl> parse(String text) {
     var file = SOCKET_FILE.matcher(text);
     if (file.matches()) {
-      return Optional.of(new PeerUrl(false, file.group(1), NO_PORT));
+      return Optional.of(new PeerUrl(text.startsWith("unixs"), file.group(1), NO_PORT));
     }
     var matcher = FORM.matcher(text);
     if (!matcher.matches()) {
@@ -45,6 +45,11 @@ public record PeerUrl(boolean isSecure, String host, int port) {
   /** Whether {@link #host} is the path of a Unix socket. */
   public boolean isSocketFile() {
     return port == NO_PORT;
+  }
+
+  /** The name that its certificate must have. As in etcd, that of a socket is the file name. */
+  public String serverName() {
+    return isSocketFile() ? host.replaceAll(".*/|:\\d+$", "") : host;
   }
 
   /** Whether the text is an https URL. */

@@ -20,9 +20,6 @@ final class AddressBuilder {
           Flag.LISTEN_METRICS_URLS,
           Flag.TAKEOVER_CLIENT_URLS);
 
-  private static final Set<Flag> OF_PEERS =
-      Set.of(Flag.LISTEN_PEER_URLS, Flag.INITIAL_ADVERTISE_PEER_URLS);
-
   private final Dialect dialect;
   private final TypedSettings typed;
   private final Settings settings;
@@ -155,16 +152,11 @@ final class AddressBuilder {
   }
 
   private MemberUrl url(Flag flag, String text) throws ConfigException {
-    MemberUrl url;
     try {
-      url = MemberUrl.parse(text);
+      return MemberUrl.parse(text);
     } catch (ConfigException e) {
       throw settings.refuse(flag, "'" + text + "' " + e.line());
     }
-    if (OF_PEERS.contains(flag) && url.isSocketFile() && url.isTls()) {
-      throw settings.refuse(flag, "'" + text + "' " + InitialMembers.NO_TLS_SOCKET);
-    }
-    return url;
   }
 
   /**

@@ -11,10 +11,6 @@ import java.util.Map;
  * several times.
  */
 public final class InitialMembers {
-  static final String NO_TLS_SOCKET =
-      "uses TLS over a Unix socket, which is supported only for client URLs; use unix:// or"
-          + " https://";
-
   private InitialMembers() {}
 
   /**
@@ -49,15 +45,10 @@ public final class InitialMembers {
   }
 
   private static MemberUrl url(String text) throws ConfigException {
-    MemberUrl url;
     try {
-      url = MemberUrl.parse(text);
+      return MemberUrl.parse(text);
     } catch (ConfigException e) {
       throw ConfigException.invalid("'" + text + "' " + e.line());
     }
-    if (url.isSocketFile() && url.isTls()) {
-      throw ConfigException.invalid("'" + text + "' " + NO_TLS_SOCKET);
-    }
-    return url;
   }
 }

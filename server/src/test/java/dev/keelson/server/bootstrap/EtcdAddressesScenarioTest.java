@@ -13,12 +13,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members start at the unusual addresses that etcd accepts. */
 @Tag("full")
 @Timeout(600)
 class EtcdAddressesScenarioTest {
   @TempDir private Path directory;
+  private String scheme = "unix";
 
   @Test
   void aMemberStartsOnPortZeroWithMetricsAndHttpOnUnixSockets() throws Exception {
@@ -41,8 +44,10 @@ class EtcdAddressesScenarioTest {
     }
   }
 
-  @Test
-  void threeMembersReplicateOverUnixSocketsAndRecognizeALostDisk() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"unix", "unixs"})
+  void threeMembersReplicateOverUnixSocketsAndRecognizeALostDisk(String kind) throws Exception {
+    scheme = kind;
     try (var stack = new CloseStack();
         var a = new EtcdFlags();
         var b = new EtcdFlags();
@@ -71,12 +76,13 @@ class EtcdAddressesScenarioTest {
         name,
         directory.resolve(data),
         "--rejoin=false",
+        "--peer-auto-tls=" + scheme.equals("unixs"),
         "--listen-peer-urls=" + url(name),
         "--initial-advertise-peer-urls=" + url(name),
         "--initial-cluster=a=%s,b=%s,c=%s".formatted(url("a"), url("b"), url("c")));
   }
 
   private String url(String name) {
-    return "unix://" + directory.resolve(name + ":1");
+    return scheme + "://" + directory.resolve(name + ":1");
   }
 }

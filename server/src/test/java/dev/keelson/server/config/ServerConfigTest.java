@@ -38,8 +38,6 @@ class ServerConfigTest {
         => http://127.0.0.1:2380 is also in --listen-peer-urls; use another port
       --listen-client-http-urls=https://localhost:2379
         => https://localhost:2379 is also in --listen-client-urls; use another port
-      --listen-peer-urls=unixs:///run/peers
-        => 'unixs:///run/peers' uses TLS over a Unix socket, which is supported only for client URLs
       --advertise-client-urls=unix://
         => 'unix://' has no path; use unix:///path
       --cert-file=a.pem

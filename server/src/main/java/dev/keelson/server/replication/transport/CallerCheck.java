@@ -69,6 +69,10 @@ record CallerCheck(TransportContext context, Optional<X509Certificate> certifica
   }
 
   private static List<String> hosts(List<String> urls) {
-    return urls.stream().map(PeerUrl::parse).flatMap(Optional::stream).map(PeerUrl::host).toList();
+    return urls.stream()
+        .map(PeerUrl::parse)
+        .flatMap(Optional::stream)
+        .map(PeerUrl::serverName)
+        .toList();
   }
 }

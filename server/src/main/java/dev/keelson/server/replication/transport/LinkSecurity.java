@@ -69,7 +69,10 @@ final class LinkSecurity implements AutoCloseable {
   void accepted(Channel channel) {
     var context =
         tls.orElseThrow(() -> new IllegalStateException("peer TLS is not configured")).listening();
-    var remote = ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
+    var remote =
+        channel.remoteAddress() instanceof InetSocketAddress address
+            ? address.getAddress().getHostAddress()
+            : "127.0.0.1"; // a Unix socket
     strangers.add(channel);
     channel.closeFuture().addListener(unused -> strangers.remove(channel));
     channel
@@ -121,7 +124,7 @@ final class LinkSecurity implements AutoCloseable {
           tls.orElseThrow(() -> new IllegalStateException("peer TLS is not configured")).dialling();
       channel
           .pipeline()
-          .addLast(handler(context, channel, url.host(), url.port()))
+          .addLast(handler(context, channel, url.serverName(), url.port()))
           .addLast(
               new HandshakeGate(
                   failure ->

@@ -11,6 +11,7 @@ import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.tls.TlsContexts;
+import dev.keelson.tls.UnixSocket;
 import io.netty.buffer.Unpooled;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
@@ -77,7 +77,7 @@ public final class MemberQuery {
     try {
       var answer =
           url.get().isSocketFile()
-              ? overSocketFile(url.get(), request(returning), timeout)
+              ? overSocketFile(url.get(), request(returning), timeout, tls)
               : overTcp(url.get(), request(returning), timeout, tls);
       return Optional.of(
           new Answer(
@@ -104,21 +104,26 @@ public final class MemberQuery {
       int millis = Math.toIntExact(timeout.toMillis());
       plain.connect(new InetSocketAddress(url.host(), url.port()), millis);
       plain.setSoTimeout(millis);
-      var socket = url.isSecure() ? tls.orElseThrow().secure(plain, url.host(), url.port()) : plain;
-      socket.getOutputStream().write(request);
-      return read(new DataInputStream(socket.getInputStream()));
+      return exchange(plain, url, request, tls);
     }
   }
 
-  private static MembersAnswer overSocketFile(PeerUrl url, byte[] request, Duration timeout)
-      throws IOException {
+  private static MembersAnswer exchange(
+      Socket plain, PeerUrl url, byte[] request, Optional<TlsContexts> tls) throws IOException {
+    var socket =
+        url.isSecure() ? tls.orElseThrow().secure(plain, url.serverName(), url.port()) : plain;
+    socket.getOutputStream().write(request);
+    return read(new DataInputStream(socket.getInputStream()));
+  }
+
+  private static MembersAnswer overSocketFile(
+      PeerUrl url, byte[] request, Duration timeout, Optional<TlsContexts> tls) throws IOException {
     try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       // A Unix socket has no read timeout, but closing it ends a blocked call.
       CompletableFuture.delayedExecutor(timeout.toNanos(), TimeUnit.NANOSECONDS)
           .execute(() -> abort(channel));
       channel.connect(UnixDomainSocketAddress.of(url.host()));
-      Channels.newOutputStream(channel).write(request);
-      return read(new DataInputStream(Channels.newInputStream(channel)));
+      return exchange(new UnixSocket(channel), url, request, tls);
     }
   }
 

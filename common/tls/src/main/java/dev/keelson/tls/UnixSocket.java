@@ -1,4 +1,4 @@
-package dev.keelson.client.socket;
+package dev.keelson.tls;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -6,22 +6,21 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketImpl;
-import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Path;
 
 /**
  * A connected Unix domain socket as a {@link Socket}, which the JDK does not offer but its TLS
  * sockets require. It implements only the methods that those use, and has no read timeout.
  */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized") // the channel is thread-safe
-final class UnixSocket extends Socket {
+public final class UnixSocket extends Socket {
   private final SocketChannel channel;
 
-  UnixSocket(Path path) throws IOException {
+  /** Wraps a connected channel. */
+  public UnixSocket(SocketChannel channel) throws IOException {
     super((SocketImpl) null);
-    this.channel = SocketChannel.open(UnixDomainSocketAddress.of(path));
+    this.channel = channel;
   }
 
   // In Java 17 the streams of Channels share a lock, so a blocked read would block every write.
