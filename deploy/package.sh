@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# Builds a tarball and a Debian package with their own Java runtime, or a tarball and an image of the
-# native program.
+# Builds a tarball and a Debian package, with their own Java runtime or with the native program.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 cd "$root"
@@ -12,8 +11,8 @@ deploy/package.sh [--native [--quick]] [--public-cas] [built]
 
 Creates target/package/keelson-VERSION-linux-ARCH.tar.gz and, if dpkg-deb is installed, a .deb.
 
-  --native  create target/package/keelson-VERSION-native-linux-x64.tar.gz instead and, if Docker is
-            running, the image keelson:native; see docs/operate/native.md
+  --native  create target/package/keelson-VERSION-native-linux-x64.tar.gz instead, a .deb, a tarball
+            with etcd's layout and, if Docker is running, the image keelson:native; see docs/operate/native.md
   --quick   skip most optimizations of the native program, which then runs slower
   --public-cas
             include Mozilla's CA certificates instead of the JDK's, to which this machine may have
@@ -129,8 +128,26 @@ tarball() {
     gzip -n >"$out/$name.tar.gz"
 }
 
+# Installers unpack this by etcd's names, and copy single files. The links are hard, so that a move works too.
+etcd_tarball() {
+  local name program
+  name=etcd-v$("$home/bin/etcd" --version | sed -n 's/^etcd Version: //p')-linux-$debian
+  mkdir "$out/$name"
+  for program in etcd etcdctl etcdutl keelson; do
+    ln "$home/bin/keelson" "$out/$name/$program"
+  done
+  cp -p "$home"/share/{sbom.cdx.json,THIRD-PARTY-NOTICES.txt} "$out/$name"
+  touch -d "@$committed" "$out/$name"
+  tarball
+  rm -r "${out:?}/$name"
+}
+
+# Both variants are the package "keelson", so that one replaces the other like any upgrade.
 deb() {
-  local tree=$out/deb file
+  local tree=$out/deb file glibc variant=-jvm contents='its own Java runtime'
+  command -v dpkg-deb >/dev/null || { say 'skipping the Debian package: dpkg-deb is not installed' && return; }
+  [ -z "$native" ] || variant='' contents='the native program'
+  glibc=$(find "$home" -type f \( -name keelson -o -name '*.so' \) -exec cat {} + | grep -aoE 'GLIBC_2\.[0-9]+' | sort -V | tail -n 1)
   # A snapshot is older than its release, and younger than the snapshots before it.
   local number=${version/-SNAPSHOT/~$(date -u -d "@$committed" +%Y%m%d%H%M%S).$commit}
   rm -rf "$tree"
@@ -155,16 +172,16 @@ Version: $number
 Architecture: $debian
 Maintainer: Keelson <keelson@localhost>
 Installed-Size: $(du -sk "$tree" | cut -f1)
-Depends: libc6, libstdc++6, passwd
+Depends: libc6 (>= ${glibc#*_}), libstdc++6, passwd
 Suggests: etcd-client
 Section: database
 Priority: optional
 Description: etcd-compatible, strongly consistent key-value store
  Three or five members replicate every write with Raft and respond once a
- majority has stored it on disk. Includes its own Java runtime.
+ majority has stored it on disk. Includes $contents.
 TXT
   find "$tree" -newermt "@$committed" -exec touch -h -d "@$committed" {} +
-  file=$out/keelson_${number}_$debian.deb
+  file=$out/keelson${variant}_${number}_$debian.deb
   # More compression takes minutes and saves a tenth.
   SOURCE_DATE_EPOCH=$committed dpkg-deb --root-owner-group -Zxz -z1 --build "$tree" "$file" >/dev/null
   rm -r "$tree"
@@ -205,22 +222,20 @@ mkdir -p "$out"
 say "assembling $name, commit $commit"
 [ -z "$public_cas" ] || write_public_cas
 if [ -n "$native" ]; then
-  rm -rf "$out"/*-native-*
+  rm -rf "$out"/{*-native-*,keelson_*,etcd-v*}
   lay_out_native
   tarball
+  etcd_tarball
+  deb
   if docker info >/dev/null 2>&1; then
     image
   else
     say 'skipping the image: Docker is not running'
   fi
 else
-  find "$out" -mindepth 1 -maxdepth 1 ! -name '*-native-*' -exec rm -rf {} +
+  find "$out" -mindepth 1 -maxdepth 1 ! -name '*-native-*' ! -name 'keelson_*' ! -name 'etcd-v*' -exec rm -rf {} +
   lay_out
   tarball
-  if command -v dpkg-deb >/dev/null; then
-    deb
-  else
-    say 'skipping the Debian package: dpkg-deb is not installed'
-  fi
+  deb
 fi
 find "$out" -maxdepth 1 -type f -exec ls -lh {} + >&2

@@ -10,9 +10,9 @@ RUN groupadd --gid 10001 keelson \
 COPY keelson /opt/keelson
 COPY health /opt/keelson/bin/
 # The file "image" switches on the defaults for containers. Charts, operators and manifests start
-# etcd's programs in /usr/local/bin.
+# etcd's programs in /usr/local/bin. The links are relative, for an image that is mounted as a volume.
 RUN touch /opt/keelson/image \
-    && for name in etcd etcdctl etcdutl; do ln -s /opt/keelson/bin/keelson "/usr/local/bin/$name"; done
+    && for name in etcd etcdctl etcdutl; do ln -sr /opt/keelson/bin/keelson "/usr/local/bin/$name"; done
 ENV PATH=/opt/keelson/bin:$PATH \
     LANG=C.UTF-8
 # Numeric, so that Kubernetes can verify runAsNonRoot.

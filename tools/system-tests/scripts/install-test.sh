@@ -10,7 +10,7 @@ tools/system-tests/scripts/install-test.sh [suite ...]     default: bookworm tri
 tools/system-tests/scripts/install-test.sh able            only check whether this machine can run the test
 
 PACKAGES names the directory of the packages, instead of target/package.
-If NATIVE_PROGRAM is set, the native tarball is installed instead of the JVM packages.
+If NATIVE_PROGRAM is set, the native packages are installed instead of the JVM packages.
 Exits with 0 on success, 1 on failure, and 77 if this machine cannot run the test.
 The Debian systems are kept in .keelson/trees for the next run.
 TXT
@@ -47,7 +47,7 @@ require_rights() {
 
 require_packages() {
   local pattern=${NATIVE_PROGRAM:+'keelson-*-native-*.tar.gz'}
-  [ -n "$(find "$packages" -name "${pattern:-keelson_*.deb}" 2>/dev/null)" ] ||
+  [ -n "$(find "$packages" -name "${pattern:-keelson-jvm_*.deb}" 2>/dev/null)" ] ||
     fail "no packages found: run ./dev package${NATIVE_PROGRAM:+ --native}"
 }
 

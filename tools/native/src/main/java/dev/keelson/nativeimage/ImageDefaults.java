@@ -6,7 +6,7 @@ import java.util.Map;
 
 /** What a member does differently in the container image. */
 final class ImageDefaults {
-  private static final long MINIMUM_MIB = 360;
+  private static final long MINIMUM_MIB = ProcessLimits.MIN_MEMBER_BYTES >> 20;
 
   private ImageDefaults() {}
 

@@ -47,6 +47,9 @@ public final class NativeMain {
       System.err.println("keelson: " + e.getMessage());
       System.exit(1);
     }
+    if (line.isMember()) {
+      Dumps.start();
+    }
     if (line.savesSnapshot()) {
       Libc.lowerPriority(0); // on a member's machine, its clients come first
     }
@@ -58,7 +61,8 @@ public final class NativeMain {
     System.setProperty("keelson.home", home.toString());
     System.setProperty("keelson.native.program", program.toString());
     System.setProperty("keelson.native.builder", BuildFacts.BUILDER);
-    System.setProperty("java.library.path", home.resolve("natives").toString());
+    // The embedded libraries are found by their names, and no directory may supply others.
+    System.setProperty("java.library.path", program.toString());
     // Some JDK classes look for optional configuration files there, and fail without the property.
     System.setProperty("java.home", home.toString());
     Locale.setDefault(Locale.US);

@@ -59,10 +59,15 @@ record RuntimeSettings(
 
   /** The runtime refuses sizes that contradict each other, so the defaults follow the user's. */
   private void addMemoryDefaults(CommandLine line, long memory) {
+    boolean isEnlarged = bytes("MaxHeapSize") > MEMBER_HEAP_BYTES;
     long usual = line.needsMemberHeap() ? MEMBER_HEAP_BYTES : COMMAND_HEAP_BYTES;
     setDefault("MaxHeapSize", Math.max(Math.min(usual, memory / 2), bytes("MinHeapSize")));
     setDefault("MaxDirectMemorySize", Math.min(DIRECT_BYTES, memory));
     long heap = bytes("MaxHeapSize");
+    if (line.isMember() && isEnlarged) {
+      // Otherwise, each step by which the heap grows costs a full collection.
+      setDefault("MinHeapSize", Math.min(heap, memory / 2));
+    }
     if (line.needsMemberHeap()) {
       setDefault("MaxNewSize", Math.min(YOUNG_BYTES, heap / 6));
     } else if (line.isLoadGenerator()) {
@@ -100,6 +105,8 @@ record RuntimeSettings(
     String shortName = SHORT_NAMES.get(prefix);
     if (shortName != null) {
       set(shortName, rest);
+    } else if (word.matches("-XX:\\+?HeapDump.*")) {
+      ignored.add(word); // the runtime would write a file that all users can read
     } else if (word.startsWith("-XX:+") || word.startsWith("-XX:-")) {
       set(rest.substring(1), rest.startsWith("+"));
     } else if (word.startsWith("-XX:")) {

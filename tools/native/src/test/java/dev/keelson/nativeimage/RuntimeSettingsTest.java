@@ -84,4 +84,12 @@ class RuntimeSettingsTest {
     assertThat(settings.ignored()).isEmpty();
     assertThat(of("up", UNLIMITED, "-Xmx2g")).isEqualTo(of("up", UNLIMITED, ""));
   }
+
+  @Test
+  void largeHeapIsAlsoTheMinimumUnlessTheUserSetsOne() {
+    assertThat(of("server", UNLIMITED, "-Xmx2g").options())
+        .containsEntry("MinHeapSize", mebibytes(2048));
+    assertThat(of("server", UNLIMITED, "-Xmx2g -Xms0").options()).containsEntry("MinHeapSize", "0");
+    assertThat(of("server", UNLIMITED, "").options()).doesNotContainKey("MinHeapSize");
+  }
 }

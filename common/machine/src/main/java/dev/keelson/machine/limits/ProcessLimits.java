@@ -16,10 +16,13 @@ import java.util.stream.Stream;
  * What this process may use: the least of what the machine has and its control groups allow, which
  * are set by containers and service managers. Known on Linux alone.
  *
- * @param memoryBytes the kernel ends processes that take more
+ * @param memoryBytes the kernel ends or throttles processes that take more
  * @param processors a share of one, too; empty if all may be used
  */
 public record ProcessLimits(OptionalLong memoryBytes, OptionalDouble processors) {
+  /** The least memory in which a member runs. */
+  public static final long MIN_MEMBER_BYTES = 360L << 20;
+
   private static final Pattern TOTAL = Pattern.compile("MemTotal:\\s+(\\d{1,15}) kB");
 
   /** None is "max", or a number of 19 digits. */
@@ -68,8 +71,15 @@ public record ProcessLimits(OptionalLong memoryBytes, OptionalDouble processors)
     return found;
   }
 
+  /** Above memory.high, the kernel only throttles, so that limit never prevents a start. */
   private static LongStream memory(Path group) {
-    return Stream.of("memory.max", "memory.limit_in_bytes")
+    return LongStream.concat(
+        bytes(group, "memory.max", "memory.limit_in_bytes"),
+        bytes(group, "memory.high").map(high -> Math.max(high, MIN_MEMBER_BYTES)));
+  }
+
+  private static LongStream bytes(Path group, String... files) {
+    return Stream.of(files)
         .map(name -> text(group.resolve(name)))
         .filter(BYTES.asMatchPredicate())
         .mapToLong(Long::parseLong);

@@ -74,4 +74,13 @@ class ProcessLimitsTest {
     assertThat(ProcessLimits.under(root.resolve("none")))
         .isEqualTo(new ProcessLimits(OptionalLong.empty(), OptionalDouble.empty()));
   }
+
+  @Test
+  void throttlingLimitCountsDownToTheMinimumOfAMember() throws IOException {
+    write("proc/self/cgroup", "0::/\n");
+    write("sys/fs/cgroup/memory.high", (700 * MIB) + "\n");
+    expect(700, OptionalDouble.empty());
+    write("sys/fs/cgroup/memory.high", (100 * MIB) + "\n");
+    expect(360, OptionalDouble.empty());
+  }
 }

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NativeProgramTest {
   private static final String FINGERPRINTS =
       "(?s).*(Missing\\w+RegistrationError|UnsupportedFeatureError|NoSuch(Method|Field)"
-          + "|NoClassDefFound|ClassNotFound|UnsatisfiedLink|WARNING:).*";
+          + "|NoClassDefFound|ClassNotFound|UnsatisfiedLink|WARNING:|FATAL:).*";
 
   @TempDir private Path scratch;
 
@@ -180,6 +180,47 @@ class NativeProgramTest {
                 done
                 """))
         .isEqualTo("-Xmx1\n-Da=b\n-XX:+PrintGC\n-XX-premain:a:b\n");
+  }
+
+  @Test
+  void snapshotChecksumIsThatOfSha256sum() {
+    onCluster(
+        1,
+"""
+for size in 1 5000 1400000; do
+  head -c $size /dev/urandom | keelson put k
+  keelson snapshot save s.db
+  stored=$(tail -c 32 s.db | od -An -v -tx1 | tr -d ' \\n')
+  [ "$(head -c -32 s.db | sha256sum)" = "$stored  -" ]
+done
+""");
+  }
+
+  @Test
+  void runningMemberWritesPrivateDumps() {
+    Clusters.with(
+        Programs.after("umask 022; export KEELSON_DUMP_DIR=" + scratch),
+        1,
+        cluster -> {
+          var member = cluster.member(0);
+          bash(
+              cluster.endpoints(),
+              "for name in QUIT USR1 USR2; do kill -$name " + member.pid() + "; done");
+          await()
+              .atMost(Clusters.PATIENCE)
+              .until(() -> member.logText().contains("CPU profile started"));
+          bash(cluster.endpoints(), "keelson bench put --endpoints=$AT --warmup=0 --seconds=3");
+          await()
+              .atMost(Clusters.PATIENCE)
+              .until(() -> member.logText().contains("CPU profile written"));
+
+          assertThat(member.logText()).contains("\"keelson-apply\"", "heap dump written");
+          assertThat(
+                  bash(
+                      cluster.endpoints(), "stat -c %a heap-* cpu-*; head -c 12 heap-*; cat cpu-*"))
+              .startsWith("600\n600\nJAVA PROFILE")
+              .containsPattern("keelson-apply;[A-Z]\\w+_\\w+ \\d+");
+        });
   }
 
   @Test
