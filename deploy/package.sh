@@ -172,7 +172,7 @@ Version: $number
 Architecture: $debian
 Maintainer: Keelson <keelson@localhost>
 Installed-Size: $(du -sk "$tree" | cut -f1)
-Depends: libc6 (>= ${glibc#*_}), libstdc++6, passwd
+Depends: libc6 (>= ${glibc#*_}), libstdc++6, zlib1g, passwd
 Suggests: etcd-client
 Section: database
 Priority: optional

@@ -35,7 +35,10 @@ public final class EtcdProcess {
     process.stopOn("TERM", SIGTERM);
     process.stopOn("INT", SIGINT);
     handle("HUP", () -> process.stop(SIGHUP)); // stays ignored under nohup
-    handle("USR1", () -> {}); // Go ignores it, and it would kill the JVM
+    // Go ignores SIGUSR1, and it would kill the JVM. The native program writes a heap dump.
+    if (System.getProperty("keelson.native.program") == null) {
+      handle("USR1", () -> {});
+    }
     return process;
   }
 

@@ -18,6 +18,7 @@ final class Variables {
       Set.of(
           "KEELSON_JAVA_HOME",
           "KEELSON_JAVA_OPTS",
+          "KEELSON_DUMP_DIR",
           "KEELSON_ENDPOINTS",
           MemoryPlan.MEMBERS_VARIABLE);
 
