@@ -1,11 +1,5 @@
 package dev.keelson.testkit;
 
-import dev.keelson.api.quota.QuotaDeleteRequest;
-import dev.keelson.api.quota.QuotaGrpc;
-import dev.keelson.api.quota.QuotaListRequest;
-import dev.keelson.api.quota.QuotaRule;
-import dev.keelson.api.quota.QuotaSetRequest;
-import dev.keelson.api.quota.QuotaStatus;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Delete;
 import dev.keelson.client.Get;
@@ -13,15 +7,14 @@ import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Put;
+import dev.keelson.client.Quota;
+import dev.keelson.client.QuotaUsage;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** The keys, leases and quotas that exist before the first test of a class. */
-record Fixture(List<KeyValue> keys, Set<Long> leases, List<QuotaRule> quotas) {
+/** The keys, leases and prefix quotas that exist before the first test of a class. */
+record Fixture(List<KeyValue> keys, Set<Long> leases, List<Quota> quotas) {
   static final Fixture EMPTY = new Fixture(List.of(), Set.of(), List.of());
 
   /** The client must use only one member. The read lets that member know all leases. */
@@ -33,38 +26,13 @@ record Fixture(List<KeyValue> keys, Set<Long> leases, List<QuotaRule> quotas) {
   /** Undoes the changes of a test, except that an ended lease does not return. Repeatable. */
   void restore(KeelsonClient client) {
     // First, because a quota can refuse the other calls.
-    for (QuotaRule rule : quotas(client)) {
-      var request = QuotaDeleteRequest.newBuilder().setPattern(rule.getPattern());
-      if (rule.hasClient()) {
-        request.setClient(rule.getClient());
-      }
-      await(client.raw().change(QuotaGrpc.getDeleteMethod(), request.build()));
-    }
+    quotas(client).forEach(quota -> client.quotas().delete(quota.pattern()));
     restoreKeys(client);
-    for (QuotaRule rule : quotas) {
-      var request =
-          QuotaSetRequest.newBuilder()
-              .setRule(rule.toBuilder().clearSetMillis().clearExpiresMillis())
-              .setTtlSeconds(Math.max(0, rule.getExpiresMillis() - rule.getSetMillis()) / 1_000);
-      await(client.raw().change(QuotaGrpc.getSetMethod(), request.build()));
-    }
+    quotas.forEach(client.quotas()::set);
   }
 
-  private static List<QuotaRule> quotas(KeelsonClient client) {
-    var all =
-        await(client.raw().read(QuotaGrpc.getListMethod(), QuotaListRequest.getDefaultInstance()));
-    return Stream.concat(all.getQuotasList().stream(), all.getClientQuotasList().stream())
-        .filter(status -> !status.getExpired())
-        .map(QuotaStatus::getRule)
-        .toList();
-  }
-
-  private static <T> T await(CompletableFuture<T> call) {
-    try {
-      return call.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException failure ? failure : e;
-    }
+  private static List<Quota> quotas(KeelsonClient client) {
+    return client.quotas().list().stream().map(QuotaUsage::quota).toList();
   }
 
   private void restoreKeys(KeelsonClient client) {

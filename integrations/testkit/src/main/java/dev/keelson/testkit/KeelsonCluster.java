@@ -26,8 +26,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * <p>On a method, the annotation gives that test its own cluster. On a class, all tests share one
  * cluster and never run in parallel. Before each test, the extension restarts stopped members and
  * clears all injected faults. Unless {@link #keepData} is set, it also resets the keys, leases and
- * quotas to their state before the first test, so every test sees what {@code @BeforeAll} has
- * written.
+ * prefix quotas to their state before the first test, so every test sees what {@code @BeforeAll}
+ * has written.
  *
  * <pre>{@code
  * @KeelsonCluster(members = 3)
