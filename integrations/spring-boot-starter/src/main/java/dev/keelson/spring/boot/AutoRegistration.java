@@ -3,12 +3,14 @@ package dev.keelson.spring.boot;
 import dev.keelson.api.keys.DisplayText;
 import dev.keelson.client.Attempt;
 import dev.keelson.client.ClientClosedException;
+import dev.keelson.client.Coordination;
 import dev.keelson.client.Deadline;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.LeasedKey;
 import dev.keelson.spring.cloud.KeelsonDiscoveryClient;
+import dev.keelson.spring.cloud.KeelsonServiceInstance;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -41,8 +43,8 @@ final class AutoRegistration
   private final ApplicationRegistration registration;
   private final KeelsonProperties.Discovery settings;
   private final ApplicationContext context;
-  private final Thread thread = new Thread(this::run, "keelson-registration");
 
+  private volatile @Nullable Thread thread;
   private volatile boolean ready;
   private volatile boolean closed;
   private volatile boolean wasListed;
@@ -92,17 +94,26 @@ final class AutoRegistration
               + ": it has no web server and no keelson.discovery.port");
       return;
     }
-    var unused = registration.instance(); // an invalid address fails the startup
-    thread.setDaemon(true);
-    thread.start();
+    // Read once, so that an invalid value fails the startup, and a refresh cannot stop the thread.
+    var instance = registration.instance();
+    Duration ttl = settings.getTtl();
+    var started =
+        new Thread(() -> run(attempt -> update(attempt, instance, ttl)), "keelson-registration");
+    started.setDaemon(true);
+    thread = started;
+    started.start();
   }
 
   /** Runs before the web server stops, which serves the callers that have not noticed yet. */
   private void stop() {
     closed = true;
-    thread.interrupt();
+    Thread running = thread;
+    if (running == null) {
+      return;
+    }
+    running.interrupt();
     try {
-      thread.join(STOP_MILLIS);
+      running.join(STOP_MILLIS);
       if (wasListed) {
         TimeUnit.MILLISECONDS.sleep(settings.getDrainTime().toMillis());
       }
@@ -111,9 +122,9 @@ final class AutoRegistration
     }
   }
 
-  private void run() {
+  private void run(Coordination.Step<Boolean> update) {
     try {
-      var unused = client.coordination().await("the registration", Deadline.never(), this::update);
+      var unused = client.coordination().await("the registration", Deadline.never(), update);
     } catch (InterruptedException | ClientClosedException e) {
       LOG.debug("The registration has stopped");
     } finally {
@@ -121,11 +132,11 @@ final class AutoRegistration
     }
   }
 
-  private Optional<Boolean> update(Attempt attempt) {
+  private Optional<Boolean> update(Attempt attempt, KeelsonServiceInstance instance, Duration ttl) {
     wakeUp = attempt::retryNow;
     try {
       if (ready && !closed) {
-        keepListed(attempt);
+        keepListed(attempt, instance, ttl);
       } else {
         deregister();
       }
@@ -141,7 +152,7 @@ final class AutoRegistration
     return closed ? Optional.of(true) : Optional.empty();
   }
 
-  private void keepListed(Attempt attempt) {
+  private void keepListed(Attempt attempt, KeelsonServiceInstance instance, Duration ttl) {
     LeasedKey key = listed;
     if (key != null && client.kv().get(key.key()).isEmpty()) {
       LOG.warn(
@@ -153,8 +164,7 @@ final class AutoRegistration
       key = null;
     }
     if (key == null) {
-      var instance = registration.instance();
-      key = discovery.register(instance, settings.getTtl());
+      key = discovery.register(instance, ttl);
       listed = key;
       LOG.info("Registered " + instance.service() + " at " + instance.getUri());
       if (!wasListed) {

@@ -17,19 +17,14 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.util.ClassUtils;
 
 /** Reads the {@code keelson:} imports at startup, with a client that it closes afterwards. */
 final class ConfigPreloader
     implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
-  /**
-   * A refresh of Spring Cloud 2026.0 clears the predicates of the gateway's discovered routes. The
-   * first class is Spring Cloud's own default.
-   */
-  private static final Map<String, Object> REFRESH_DEFAULTS =
-      Map.of(
-          "spring.cloud.refresh.never-refreshable",
-          "com.zaxxer.hikari.HikariDataSource,"
-              + "org.springframework.cloud.gateway.discovery.DiscoveryLocatorProperties");
+  private static final String NEVER_REFRESHABLE = "spring.cloud.refresh.never-refreshable";
+  private static final String GATEWAY_LOCATOR =
+      "org.springframework.cloud.gateway.discovery.DiscoveryLocatorProperties";
 
   /** After Boot has loaded its configuration files (+10), and before it sets up logging (+20). */
   @Override
@@ -46,9 +41,7 @@ final class ConfigPreloader
     if (config.locations().isEmpty()) {
       return;
     }
-    environment
-        .getPropertySources()
-        .addLast(new MapPropertySource("refresh defaults of Keelson", REFRESH_DEFAULTS));
+    keepGatewayRoutes(environment);
     Binder binder = Binder.get(environment);
     var properties = binder.bindOrCreate("keelson", KeelsonProperties.class);
     if (properties.isEnabled() && properties.getConfig().isPreload()) {
@@ -58,6 +51,20 @@ final class ConfigPreloader
           properties,
           new PropertiesConnectionDetails(properties, n -> bundle(binder, n)),
           event.getSpringApplication());
+    }
+  }
+
+  /** A refresh of Spring Cloud 2026.0 clears the predicates of the gateway's discovered routes. */
+  private static void keepGatewayRoutes(ConfigurableEnvironment environment) {
+    if (ClassUtils.isPresent(GATEWAY_LOCATOR, null)
+        && !environment.containsProperty(NEVER_REFRESHABLE)) {
+      // The first class is Spring Cloud's own default.
+      String beans = "com.zaxxer.hikari.HikariDataSource," + GATEWAY_LOCATOR;
+      environment
+          .getPropertySources()
+          .addLast(
+              new MapPropertySource(
+                  "refresh defaults of Keelson", Map.of(NEVER_REFRESHABLE, beans)));
     }
   }
 

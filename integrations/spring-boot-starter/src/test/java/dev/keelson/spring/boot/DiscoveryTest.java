@@ -88,6 +88,8 @@ class DiscoveryTest {
       assertThat(shop.getBean(Registration.class).getUri()).hasToString("http://host:80");
       var reactive = new KeelsonReactiveDiscoveryClient(shop.getBean(KeelsonDiscoveryClient.class));
       var health = shop.getBean(RegistrationHealth.class);
+      // A refresh can bind an invalid address, which must not stop the registration.
+      shop.getBean(KeelsonProperties.class).getDiscovery().setHost("not a host");
       boolean ready = true;
       for (int step = 0; step < 60; step++) {
         switch (random.nextInt(3)) {

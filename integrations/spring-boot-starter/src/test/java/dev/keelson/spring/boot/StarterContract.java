@@ -247,6 +247,14 @@ only-dev: 1
   }
 
   @Test
+  void importLeavesTheRefreshSettingsOfAnApplicationWithoutAGateway() {
+    try (var context = start(Minimal.class, "optional:keelson:shop/")) {
+      assertThat(context.getEnvironment().getProperty("spring.cloud.refresh.never-refreshable"))
+          .isNull();
+    }
+  }
+
+  @Test
   void requiredImportNeedsKeys() {
     assertThatThrownBy(() -> start(Minimal.class, "keelson:shpo/"))
         .hasMessageContaining("No key starts with 'shpo/'");
