@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Installs the programs that the tests need. Sourced by .ci/shards.sh.
+# Installs the programs that the tests and the manual need. Source it after tools/build/machine.sh.
 
 scripts=tools/system-tests/scripts
 
@@ -46,6 +46,17 @@ require_python_linters() {
   local place=$PWD/.keelson/python-lint
   [ -x "$place/bin/pip" ] || /usr/bin/python3 -m venv "$place" || return
   "$place/bin/pip" install -q --no-compile --disable-pip-version-check ruff==0.17.8 mypy==2.5.0 types-grpcio==1.85.0.20261028
+}
+
+# Installed programs are used only if they have the pinned versions.
+require_docs_tools() {
+  local mdbook=0.5.2 lychee=0.23.0
+  local prefix=$PWD/.keelson/docs-$mdbook-$lychee
+  PATH=$prefix/bin:$PATH
+  [ "$(mdbook --version 2>&1), $(lychee --version 2>&1)" != "mdbook v$mdbook, lychee $lychee" ] || return 0
+  echo "Installing mdBook $mdbook and lychee $lychee, which are not on the PATH" >&2
+  require curl && require_micromamba &&
+    micromamba create -y -q -p "$prefix" --override-channels -c conda-forge "mdbook=$mdbook" "lychee=$lychee"
 }
 
 # Debian 12's Rust is too old for the tonic client.
