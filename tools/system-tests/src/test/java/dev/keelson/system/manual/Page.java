@@ -20,7 +20,8 @@ final class Page {
 
   private static final Pattern FENCE = Pattern.compile("(?ms)^ *```(\\w*)\\n(.*?)^ *```$");
   private static final Pattern HERE_DOCUMENT = Pattern.compile("<<(\\w+)$");
-  private static final Set<String> NOT_SHELL = Set.of("java", "yaml", "mermaid", "text");
+  private static final Set<String> NOT_SHELL =
+      Set.of("go", "java", "python", "yaml", "mermaid", "text");
 
   /** A command, which can span several lines, and the output that the page shows for it. */
   record Command(String text, List<String> output) {}

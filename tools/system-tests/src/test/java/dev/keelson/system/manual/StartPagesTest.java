@@ -3,7 +3,6 @@ package dev.keelson.system.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.keelson.cli.up.ConsoleTraining;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.TestProcess;
 import dev.keelson.system.manual.Page.Command;
@@ -62,7 +61,7 @@ class StartPagesTest {
     assertThat(readme.take("./keelson up"))
         .map(command -> command.text().replaceFirst(" +#.*", ""))
         .containsExactly(up.getFirst().text());
-    startOnFreePorts(up);
+    terminal.startOnFreePorts(up);
     terminal.start(readme.take("./keelson put"));
     terminal.run(cluster.take("export ETCDCTL_ENDPOINTS"));
 
@@ -79,7 +78,7 @@ class StartPagesTest {
             .skip("kubeadm upgrade", "needs a Kubernetes cluster; see kubeadm-test.sh")
             .skip("k3s server", "needs k3s; kubernetes-test.sh tests its storage library");
 
-    startOnFreePorts(page.take("./keelson up --tls")).awaitLine("Ctrl-C");
+    terminal.startOnFreePorts(page.take("./keelson up --tls")).awaitLine("Ctrl-C");
     terminal.run(page.take("export ETCDCTL_ENDPOINTS"));
     terminal.run(page.take("export ETCDCTL_CACERT"));
     terminal.run(page.take("keelson quota set"));
@@ -168,14 +167,6 @@ class StartPagesTest {
     assertThatThrownBy(page::assertCovered).hasMessageContaining("echo not run");
     assertThatThrownBy(() -> new Page("unlabeled.md", "```\nls\n```\n"))
         .hasMessageContaining("language");
-  }
-
-  private TestProcess startOnFreePorts(List<Command> block) throws IOException {
-    assertThat(block).hasSize(1);
-    int base = ConsoleTraining.freeBase();
-    site.usePortBase(base);
-    Command up = block.getFirst();
-    return terminal.start(List.of(new Command(up.text() + " --port-base=" + base, up.output())));
   }
 
   private TestProcess startEtcd() {

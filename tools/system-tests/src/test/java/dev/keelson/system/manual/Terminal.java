@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.keelson.cli.up.ConsoleTraining;
 import dev.keelson.member.testing.TestProcess;
 import dev.keelson.system.manual.Page.Command;
 import java.io.IOException;
@@ -74,6 +75,15 @@ final class Terminal {
 
   TestProcess start(String command) {
     return start(List.of(new Command(command, List.of())));
+  }
+
+  /** Starts a block that consists of {@code keelson up}. */
+  TestProcess startOnFreePorts(List<Command> block) throws IOException {
+    assertThat(block).hasSize(1);
+    int base = ConsoleTraining.freeBase();
+    site.usePortBase(base);
+    Command up = block.getFirst();
+    return start(List.of(new Command(up.text() + " --port-base=" + base, up.output())));
   }
 
   /** Waits until a process that was started here makes this command succeed. */
