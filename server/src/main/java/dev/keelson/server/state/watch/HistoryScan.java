@@ -134,7 +134,7 @@ final class HistoryScan {
       index.forEach(change.key(), watcher -> offer(event, watcher));
     } else {
       for (var lag : lags) {
-        if (lag.watcher.range.contains(change.key())) {
+        if (lag.watcher.range().contains(change.key())) {
           offer(event, lag.watcher);
         }
       }

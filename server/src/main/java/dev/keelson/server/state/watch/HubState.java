@@ -157,7 +157,7 @@ final class HubState {
     if (watcher.revoked || watcher.state == State.COMPACTED) {
       return;
     }
-    var refusal = watcher.stream.outlet.refusal(watcher.range);
+    var refusal = watcher.stream.outlet.refusal(watcher.range());
     if (refusal.isPresent()) {
       watcher.revoked = true;
       revoked.add(watcher); // callers may be iterating over the watchers

@@ -1,6 +1,7 @@
 package dev.keelson.server.state.watch;
 
 import dev.keelson.raft.Bytes;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -12,31 +13,31 @@ import org.jspecify.annotations.Nullable;
  */
 final class RangeTree {
   /** As the end of a range: all keys from its beginning on. */
-  static final Bytes INFINITY = Bytes.EMPTY;
+  static final byte[] INFINITY = {};
 
   private final RandomGenerator random;
   private @Nullable Node root;
 
   private static final class Node {
-    final Bytes from;
-    final Bytes to;
+    final byte[] from;
+    final byte[] to;
     final long priority;
-    final WatcherSet watchers;
-    Bytes furthest;
+    WatcherGroup watchers;
+    byte[] furthest;
     @Nullable Node left;
     @Nullable Node right;
 
-    Node(Bytes from, Bytes to, long priority, Watcher first) {
+    Node(byte[] from, byte[] to, long priority, Watcher first) {
       this.from = from;
       this.to = to;
       this.priority = priority;
-      this.watchers = new WatcherSet(first);
+      this.watchers = first;
       this.furthest = to;
     }
 
-    int compareTo(Bytes otherFrom, Bytes otherTo) {
-      int byFrom = from.compareTo(otherFrom);
-      return byFrom != 0 ? byFrom : to.compareTo(otherTo);
+    int compareTo(byte[] otherFrom, byte[] otherTo) {
+      int byFrom = Arrays.compareUnsigned(from, otherFrom);
+      return byFrom != 0 ? byFrom : Arrays.compareUnsigned(to, otherTo);
     }
 
     Node refreshed() {
@@ -58,24 +59,24 @@ final class RangeTree {
     this.random = random;
   }
 
-  private static Bytes later(Bytes one, Bytes other) {
-    if (one.isEmpty() || other.isEmpty()) {
+  private static byte[] later(byte[] one, byte[] other) {
+    if (one.length == 0 || other.length == 0) {
       return INFINITY;
     }
-    return one.compareTo(other) >= 0 ? one : other;
+    return Arrays.compareUnsigned(one, other) >= 0 ? one : other;
   }
 
-  void add(Bytes from, Bytes to, Watcher watcher) {
+  void add(byte[] from, byte[] to, Watcher watcher) {
     root = add(root, from, to, watcher);
   }
 
-  private Node add(@Nullable Node node, Bytes from, Bytes to, Watcher watcher) {
+  private Node add(@Nullable Node node, byte[] from, byte[] to, Watcher watcher) {
     if (node == null) {
       return new Node(from, to, random.nextLong(), watcher);
     }
     int order = node.compareTo(from, to);
     if (order == 0) {
-      node.watchers.add(watcher);
+      node.watchers = node.watchers.add(watcher);
       return node;
     }
     if (order > 0) {
@@ -100,11 +101,12 @@ final class RangeTree {
     return right.refreshed();
   }
 
-  void remove(Bytes from, Bytes to, Watcher watcher) {
+  void remove(byte[] from, byte[] to, Watcher watcher) {
     root = remove(root, from, to, watcher);
   }
 
-  private static @Nullable Node remove(@Nullable Node node, Bytes from, Bytes to, Watcher watcher) {
+  private static @Nullable Node remove(
+      @Nullable Node node, byte[] from, byte[] to, Watcher watcher) {
     if (node == null) {
       throw new IllegalStateException("a watcher is missing from its index");
     }
@@ -114,10 +116,11 @@ final class RangeTree {
     } else if (order < 0) {
       node.right = remove(node.right, from, to, watcher);
     } else {
-      node.watchers.remove(watcher);
-      if (node.watchers.isEmpty()) {
+      var rest = node.watchers.remove(watcher);
+      if (rest == null) {
         return merged(node.left, node.right);
       }
+      node.watchers = rest;
     }
     return node.refreshed();
   }
@@ -158,15 +161,21 @@ final class RangeTree {
 
   private static void visit(@Nullable Node start, Bytes key, Consumer<Watcher> action) {
     var node = start;
-    while (node != null && (node.furthest.isEmpty() || key.compareTo(node.furthest) < 0)) {
+    while (node != null && (node.furthest.length == 0 || compare(key, node.furthest) < 0)) {
       visit(node.left, key, action);
-      if (node.from.compareTo(key) > 0) {
+      if (compare(key, node.from) < 0) {
         return;
       }
-      if (node.to.isEmpty() || key.compareTo(node.to) < 0) {
+      if (node.to.length == 0 || compare(key, node.to) < 0) {
         node.watchers.forEach(action);
       }
       node = node.right;
     }
+  }
+
+  private static int compare(Bytes key, byte[] bound) {
+    int offset = key.backingOffset();
+    return Arrays.compareUnsigned(
+        key.backingArray(), offset, offset + key.length(), bound, 0, bound.length);
   }
 }

@@ -49,7 +49,7 @@ public final class RevisionEvents {
   RevisionEvents(
       WatchHistory history, Watcher watcher, Revision first, long lastSub, long compactRevision) {
     this.history = history;
-    this.range = watcher.range;
+    this.range = watcher.range();
     this.options = watcher.options;
     this.first = first;
     this.lastSub = lastSub;

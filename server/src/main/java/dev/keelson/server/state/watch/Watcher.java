@@ -4,19 +4,33 @@ import dev.keelson.raft.Bytes;
 import dev.keelson.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One watcher of a stream. Any thread may read its final fields; the others are confined to the
  * hub's thread.
+ *
+ * <p>A full garbage collection pauses the member in proportion to its live objects, so a watcher
+ * has as few as possible.
  */
-final class Watcher {
+final class Watcher implements WatcherGroup {
   /** Approximate memory of a watcher beside its key. */
   static final int OVERHEAD_BYTES = 256;
 
+  /** Has at most 32 entries. */
+  private static final Map<WatchSpec.Options, WatchSpec.Options> SHARED_OPTIONS =
+      new ConcurrentHashMap<>();
+
   final WatchStream stream;
   final long id;
-  final KeyRange range;
+  final byte[] key;
+
+  /** Null for a single key, and empty for all keys from {@link #key} on. */
+  final byte @Nullable [] rangeEnd;
+
   final WatchSpec.Options options;
   final long startRevision;
   State state = State.LIVE;
@@ -60,9 +74,47 @@ final class Watcher {
   Watcher(WatchStream stream, long id, WatchSpec spec) {
     this.stream = stream;
     this.id = id;
-    this.range = spec.range();
-    this.options = spec.options();
+    switch (spec.range()) {
+      case KeyRange.Single(var single) -> {
+        this.key = single.toArray();
+        this.rangeEnd = null;
+      }
+      case KeyRange.HalfOpen(var from, var to) -> {
+        this.key = from.toArray();
+        this.rangeEnd = to.toArray();
+      }
+      case KeyRange.From(var from) -> {
+        this.key = from.toArray();
+        this.rangeEnd = RangeTree.INFINITY;
+      }
+    }
+    this.options = SHARED_OPTIONS.computeIfAbsent(spec.options(), first -> first);
     this.startRevision = spec.startRevision();
+  }
+
+  KeyRange range() {
+    var from = Bytes.wrap(key);
+    if (rangeEnd == null) {
+      return new KeyRange.Single(from);
+    }
+    return rangeEnd.length == 0
+        ? new KeyRange.From(from)
+        : new KeyRange.HalfOpen(from, Bytes.wrap(rangeEnd));
+  }
+
+  @Override
+  public WatcherGroup add(Watcher watcher) {
+    return new WatcherSet(this).add(watcher);
+  }
+
+  @Override
+  public @Nullable WatcherGroup remove(Watcher watcher) {
+    return null;
+  }
+
+  @Override
+  public void forEach(Consumer<Watcher> action) {
+    action.accept(this);
   }
 
   /** The revision at which the next scan for it begins. */
@@ -82,7 +134,7 @@ final class Watcher {
   }
 
   long bytes() {
-    return bytes(range);
+    return bytes(range());
   }
 
   static long bytes(KeyRange range) {

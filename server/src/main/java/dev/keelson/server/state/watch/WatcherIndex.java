@@ -1,7 +1,6 @@
 package dev.keelson.server.state.watch;
 
 import dev.keelson.raft.Bytes;
-import dev.keelson.storage.mvcc.KeyRange;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -12,7 +11,7 @@ import java.util.random.RandomGenerator;
  * hash, those of ranges in a tree.
  */
 final class WatcherIndex {
-  private final Map<Bytes, WatcherSet> ofKeys = new HashMap<>();
+  private final Map<Bytes, WatcherGroup> ofKeys = new HashMap<>();
   private final RangeTree ofRanges;
   private int size;
 
@@ -22,35 +21,26 @@ final class WatcherIndex {
 
   void add(Watcher watcher) {
     size++;
-    switch (watcher.range) {
-      case KeyRange.Single(var key) -> {
-        var set = ofKeys.get(key);
-        if (set == null) {
-          ofKeys.put(key, new WatcherSet(watcher));
-        } else {
-          set.add(watcher);
-        }
-      }
-      case KeyRange.HalfOpen(var from, var to) -> ofRanges.add(from, to, watcher);
-      case KeyRange.From(var from) -> ofRanges.add(from, RangeTree.INFINITY, watcher);
+    if (watcher.rangeEnd == null) {
+      ofKeys.merge(Bytes.wrap(watcher.key), watcher, (group, unused) -> group.add(watcher));
+    } else {
+      ofRanges.add(watcher.key, watcher.rangeEnd, watcher);
     }
   }
 
   void remove(Watcher watcher) {
     size--;
-    switch (watcher.range) {
-      case KeyRange.Single(var key) -> {
-        var set = ofKeys.get(key);
-        if (set == null) {
-          throw new IllegalStateException("a watcher is missing from its index");
-        }
-        set.remove(watcher);
-        if (set.isEmpty()) {
-          ofKeys.remove(key);
-        }
-      }
-      case KeyRange.HalfOpen(var from, var to) -> ofRanges.remove(from, to, watcher);
-      case KeyRange.From(var from) -> ofRanges.remove(from, RangeTree.INFINITY, watcher);
+    if (watcher.rangeEnd == null) {
+      ofKeys.compute(
+          Bytes.wrap(watcher.key),
+          (key, group) -> {
+            if (group == null) {
+              throw new IllegalStateException("a watcher is missing from its index");
+            }
+            return group.remove(watcher);
+          });
+    } else {
+      ofRanges.remove(watcher.key, watcher.rangeEnd, watcher);
     }
   }
 

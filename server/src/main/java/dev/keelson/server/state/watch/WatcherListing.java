@@ -68,7 +68,7 @@ public final class WatcherListing {
   }
 
   private void examine(Watcher watcher, long processed) {
-    if (watcher.state == State.GONE || (!key.isEmpty() && !watcher.range.contains(key))) {
+    if (watcher.state == State.GONE || (!key.isEmpty() && !watcher.range().contains(key))) {
       return;
     }
     total++;
@@ -81,7 +81,7 @@ public final class WatcherListing {
             .setLagRevisions(lag)
             .setSlow(!watcher.stream.blocked.isEmpty())
             .setCompacted(watcher.state == State.COMPACTED);
-    switch (watcher.range) {
+    switch (watcher.range()) {
       case KeyRange.Single(var single) -> state.setKey(shortened(single));
       case KeyRange.HalfOpen(var from, var to) ->
           state.setKey(shortened(from)).setRangeEnd(shortened(to));
