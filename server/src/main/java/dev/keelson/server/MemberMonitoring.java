@@ -65,6 +65,7 @@ record MemberMonitoring(
             health,
             watchdog::stalls,
             tasks.scrub,
+            tasks.reclaimer.rewrites(),
             runtime.membership().corruption(),
             tasks.usage,
             tasks.backups,

@@ -4,6 +4,7 @@ import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.server.state.apply.LiveStore;
+import dev.keelson.server.support.measure.Distribution;
 import dev.keelson.storage.mvcc.MvccStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ public final class SpaceReclaimer implements AutoCloseable {
   private final LongConsumer trimWal;
   private final Clock clock;
   private final BlockingQueue<Consumer<Result>> requests = new ArrayBlockingQueue<>(MAX_REQUESTS);
+  private final Distribution rewrites = Distribution.ofSeconds(0.1, 2, 13);
   private volatile @Nullable Worker worker;
   private boolean closed; // guarded by this, like the next one
   private @Nullable MvccStore rewriting;
@@ -92,6 +94,11 @@ public final class SpaceReclaimer implements AutoCloseable {
     } else {
       done.accept(new Result.Refused("too many defragmentation requests are in progress"));
     }
+  }
+
+  /** Durations of the completed rewrites. */
+  public Distribution rewrites() {
+    return rewrites;
   }
 
   /** Cancels a rewrite in progress. */
@@ -210,6 +217,7 @@ public final class SpaceReclaimer implements AutoCloseable {
       } finally {
         setRewriting(null);
       }
+      rewrites.record(clock.nanoTime() - attemptNanos);
       rewrittenBytes = removed;
       reclaimedBytes = inUse ? reclaimedBytes : removed;
       log.info(

@@ -22,6 +22,7 @@ import dev.keelson.server.state.apply.FlushLoop;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.state.apply.Quota;
 import dev.keelson.server.state.watch.WatchStats;
+import dev.keelson.server.support.measure.Distribution;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,7 @@ public record MetricSources(
     HealthMeasures health,
     Supplier<List<Stall>> stalls,
     Scrub scrub,
+    Distribution defragmentations,
     CorruptionWatch corruption,
     SpaceScan usage,
     Optional<Backups> backups,

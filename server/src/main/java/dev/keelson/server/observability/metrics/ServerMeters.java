@@ -58,6 +58,10 @@ record ServerMeters(MetricSources sources) {
         "Number of leader changes seen by this member.",
         replica::leaderChanges);
     families.counter(
+        "etcd_server_heartbeat_send_failures_total",
+        "Number of times that this leader sent no heartbeat for more than two intervals.",
+        replica::lateHeartbeats);
+    families.counter(
         "etcd_server_read_indexes_failed_total",
         "Number of failed read index requests.",
         replica::failedReads);

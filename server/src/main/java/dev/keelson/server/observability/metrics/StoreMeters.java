@@ -92,6 +92,14 @@ record StoreMeters(MetricSources sources) {
         "etcd_disk_backend_commit_duration_seconds",
         "Latency of committing a batch to the store, excluding the flush to disk.",
         stages.apply().measures().commits());
+    families.histogram(
+        "etcd_disk_backend_defrag_duration_seconds",
+        "Duration of automatic and requested defragmentations, which do not block requests.",
+        sources.defragmentations());
+    families.histogram(
+        "etcd_debugging_snap_save_total_duration_seconds",
+        "Latency of flushing the store to disk, which replaces etcd's periodic Raft snapshot.",
+        stages.flushLoop().flushes());
   }
 
   private void registerScrub(MetricFamilies families) {

@@ -187,6 +187,9 @@ public final class ReplicaLoop implements AutoCloseable {
    * (OV-shed).
    */
   private void stepAll(Work work, long nowNanos) {
+    if (ticks.isLate(nowNanos) && status.isLeader() && status.configuration().voters().size() > 1) {
+      measures.heartbeatLate();
+    }
     if (ticks.wasAway(nowNanos)) {
       comeBack(nowNanos);
     }

@@ -10,6 +10,7 @@ public final class ReplicaMeasures {
   private final LongAdder leaderChanges = new LongAdder();
   private final LongAdder failedReads = new LongAdder();
   private final LongAdder slowReads = new LongAdder();
+  private final LongAdder lateHeartbeats = new LongAdder();
 
   void gathered(int inputs) {
     batches.record(inputs);
@@ -19,6 +20,10 @@ public final class ReplicaMeasures {
     if (after.hasLeader() && after.leaderId() != before.leaderId()) {
       leaderChanges.increment();
     }
+  }
+
+  void heartbeatLate() {
+    lateHeartbeats.increment();
   }
 
   void readFailed() {
@@ -47,5 +52,9 @@ public final class ReplicaMeasures {
   /** Read indexes that did not come in time. */
   public long slowReads() {
     return slowReads.sum();
+  }
+
+  public long lateHeartbeats() {
+    return lateHeartbeats.sum();
   }
 }

@@ -25,6 +25,11 @@ final class TickSource {
     return nowNanos - nextNanos > electionNanos;
   }
 
+  /** Whether a whole tick was missed. */
+  boolean isLate(long nowNanos) {
+    return nowNanos - nextNanos > tickNanos;
+  }
+
   /** How many ticks have passed since the last call. */
   int due(long nowNanos) {
     long late = nowNanos - nextNanos;

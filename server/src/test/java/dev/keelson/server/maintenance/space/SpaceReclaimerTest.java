@@ -120,9 +120,11 @@ class SpaceReclaimerTest {
     reclaimer.defragment(results::add);
     worker.run();
     assertThat(results).isEmpty();
+    assertThat(reclaimer.rewrites().counts()).containsOnly(0);
 
     remove();
     worker.run();
+    assertThat(reclaimer.rewrites().counts()).containsOnlyOnce(1);
     assertThat(results).containsExactly(new Result.Done());
     assertThat(fileBytes()).isLessThan(MIB / 4);
   }

@@ -419,4 +419,16 @@ final class ReplicaLoopTest {
     replica.round(0);
     assertThat(replica.worker.gathersLoad()).isFalse();
   }
+
+  @Test
+  void leaderCountsLateHeartbeats() {
+    replica.leading();
+    replica.ticks(2);
+    assertThat(replica.loop.measures().lateHeartbeats()).isZero();
+
+    replica.round(ELECTION_NANOS / 3);
+    replica.round(0);
+
+    assertThat(replica.loop.measures().lateHeartbeats()).isOne();
+  }
 }

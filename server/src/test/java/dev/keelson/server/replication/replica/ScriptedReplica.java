@@ -36,7 +36,7 @@ final class ScriptedReplica {
   private long lastAppend;
   final PendingProposals pending = new PendingProposals(100, () -> 0);
   final ReplicaInbox inbox;
-  private final ReplicaLoop loop;
+  final ReplicaLoop loop;
   final ManualWorker worker = new ManualWorker();
   private final ManualClock clock = new ManualClock(1_000);
   private long diskBusyNanos;
