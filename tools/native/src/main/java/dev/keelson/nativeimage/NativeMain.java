@@ -39,8 +39,8 @@ public final class NativeMain {
       if (line.isMember() && Files.exists(home.resolve("image"))) {
         line = ImageDefaults.apply(line, limits, System.getenv());
       }
-      String options = System.getenv().getOrDefault("KEELSON_JAVA_OPTS", "");
-      apply(RuntimeSettings.of(line, limits, Runtime.getRuntime().availableProcessors(), options));
+      int processors = Runtime.getRuntime().availableProcessors();
+      apply(RuntimeSettings.of(line, limits, processors, System.getenv()));
       // The program parses no runtime options, so the runtime waits for this call. It checks them.
       VMRuntime.initialize();
     } catch (IllegalArgumentException e) {
@@ -90,6 +90,8 @@ public final class NativeMain {
 
   private static void warnOfIgnored(String option) {
     System.err.println(
-        "keelson: KEELSON_JAVA_OPTS: the native program does not support " + option + "; ignored");
+        "keelson: the native program does not support the JVM option "
+            + option
+            + "; ignored. If you need it, use the JVM package or image");
   }
 }

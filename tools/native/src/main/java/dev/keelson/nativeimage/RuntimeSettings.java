@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  *
  * @param options values by the names that follow {@code -XX:}
  * @param properties system properties
- * @param ignored words of {@code KEELSON_JAVA_OPTS} that only a JVM understands
+ * @param ignored the user's options that only a JVM understands
  */
 record RuntimeSettings(
     Map<String, String> options, Map<String, String> properties, List<String> ignored) {
@@ -28,6 +28,12 @@ record RuntimeSettings(
 
   private static final Pattern SIZE = Pattern.compile("(\\d{1,18})([kmgt]?)");
 
+  private static final String OWN_VARIABLE = "KEELSON_JAVA_OPTS";
+
+  /** In the order in which a JVM reads them. The last value of an option applies. */
+  private static final List<String> VARIABLES =
+      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", OWN_VARIABLE, "_JAVA_OPTIONS");
+
   private static final Map<String, String> SHORT_NAMES =
       Map.of("-Xmx", "MaxHeapSize", "-Xms", "MinHeapSize", "-Xmn", "MaxNewSize");
 
@@ -35,18 +41,23 @@ record RuntimeSettings(
    * Returns the settings for a command.
    *
    * @param processors how many the process may run on, regardless of a CPU quota
-   * @param userOptions the value of {@code KEELSON_JAVA_OPTS}
+   * @param variables the environment
    */
   static RuntimeSettings of(
-      CommandLine line, ProcessLimits limits, int processors, String userOptions) {
+      CommandLine line, ProcessLimits limits, int processors, Map<String, String> variables) {
     var settings =
         new RuntimeSettings(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
     boolean takesAllOptions = line.needsMemberHeap() || line.isLoadGenerator();
-    for (var words = new StringTokenizer(userOptions); words.hasMoreTokens(); ) {
-      String word = words.nextToken();
-      // Commands often run in a member's environment, and "up" passes the options to its members.
-      if (takesAllOptions || (word.startsWith("-Xmx") && !line.startsWith("up"))) {
-        settings.add(word);
+    for (String variable : VARIABLES) {
+      for (var words = new StringTokenizer(variables.getOrDefault(variable, ""));
+          words.hasMoreTokens(); ) {
+        String word = words.nextToken();
+        // Commands often run in a member's environment, and "up" passes the options to its members.
+        if (takesAllOptions
+            || (isProperty(word) && !variable.equals(OWN_VARIABLE))
+            || (word.startsWith("-Xmx") && !line.startsWith("up"))) {
+          settings.add(word);
+        }
       }
     }
     settings.addMemoryDefaults(line, limits.memoryBytes().orElse(Long.MAX_VALUE));
@@ -64,9 +75,13 @@ record RuntimeSettings(
     setDefault("MaxHeapSize", Math.max(Math.min(usual, memory / 2), bytes("MinHeapSize")));
     setDefault("MaxDirectMemorySize", Math.min(DIRECT_BYTES, memory));
     long heap = bytes("MaxHeapSize");
+    if (bytes("MaxNewSize") >= heap) { // a JVM starts with such a size
+      ignored.add("-Xmn" + options.remove("MaxNewSize") + " with a heap that is not larger");
+    }
     if (line.isMember() && isEnlarged) {
-      // Otherwise, each step by which the heap grows costs a full collection.
-      setDefault("MinHeapSize", Math.min(heap, memory / 2));
+      // Each step by which the heap grows costs a full collection. A larger minimum would lengthen
+      // each one, because the collector also visits all garbage.
+      setDefault("MinHeapSize", Math.min(MEMBER_HEAP_BYTES, memory) / 2);
     }
     if (line.needsMemberHeap()) {
       setDefault("MaxNewSize", Math.min(YOUNG_BYTES, heap / 6));
@@ -107,15 +122,23 @@ record RuntimeSettings(
       set(shortName, rest);
     } else if (word.matches("-XX:\\+?HeapDump.*")) {
       ignored.add(word); // the runtime would write a file that all users can read
+    } else if (word.matches("-XX:\\w*TLABSize=.*")) {
+      ignored.add(word); // the runtime refuses sizes that a JVM accepts
     } else if (word.startsWith("-XX:+") || word.startsWith("-XX:-")) {
       set(rest.substring(1), rest.startsWith("+"));
     } else if (word.startsWith("-XX:")) {
       assign(options, rest);
-    } else if (word.matches("-D[^=].*") && !word.startsWith("-Dlogback.configurationFile")) {
+    } else if (isProperty(word)) {
       assign(properties, word.substring(2));
     } else {
       ignored.add(word);
     }
+  }
+
+  private static boolean isProperty(String word) {
+    return word.matches("-D[^=].*")
+        && !word.startsWith("-Dlogback.configurationFile")
+        && !word.startsWith("-Dcom.sun.management.");
   }
 
   private static void assign(Map<String, String> values, String assignment) {

@@ -16,7 +16,8 @@ class RuntimeSettingsTest {
       new ProcessLimits(OptionalLong.empty(), OptionalDouble.empty());
 
   private static RuntimeSettings of(String command, ProcessLimits limits, String options) {
-    return RuntimeSettings.of(CommandLine.of("keelson", command), limits, 8, options);
+    return RuntimeSettings.of(
+        CommandLine.of("keelson", command), limits, 8, Map.of("KEELSON_JAVA_OPTS", options));
   }
 
   private static String mebibytes(long count) {
@@ -86,10 +87,43 @@ class RuntimeSettingsTest {
   }
 
   @Test
-  void largeHeapIsAlsoTheMinimumUnlessTheUserSetsOne() {
+  void largeHeapHasASmallMinimumUnlessTheUserSetsOne() {
     assertThat(of("server", UNLIMITED, "-Xmx2g").options())
-        .containsEntry("MinHeapSize", mebibytes(2048));
+        .containsEntry("MinHeapSize", mebibytes(256));
     assertThat(of("server", UNLIMITED, "-Xmx2g -Xms0").options()).containsEntry("MinHeapSize", "0");
     assertThat(of("server", UNLIMITED, "").options()).doesNotContainKey("MinHeapSize");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "-Xmn1g",
+        "-XX:TLABSize=1m",
+        "-Dcom.sun.management.jmxremote.port=9010",
+        "-javaagent:a.jar"
+      })
+  void jvmOnlyOptionIsReportedAndChangesNothing(String option) {
+    var settings = of("server", UNLIMITED, option);
+
+    assertThat(settings.options()).isEqualTo(of("server", UNLIMITED, "").options());
+    assertThat(settings.ignored()).singleElement().asString().startsWith(option);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"server", "reconcile"})
+  void variablesOfTheJvmApplyToo(String command) {
+    var variables =
+        Map.of(
+            "JAVA_TOOL_OPTIONS",
+            "-Xmx1g -Da=1",
+            "JDK_JAVA_OPTIONS",
+            "-Db=2",
+            "KEELSON_JAVA_OPTS",
+            "-Xmx2g");
+
+    var settings = RuntimeSettings.of(CommandLine.of("keelson", command), UNLIMITED, 8, variables);
+
+    assertThat(settings.options()).containsEntry("MaxHeapSize", "2g");
+    assertThat(settings.properties()).isEqualTo(Map.of("a", "1", "b", "2"));
   }
 }

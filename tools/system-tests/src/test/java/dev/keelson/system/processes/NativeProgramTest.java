@@ -366,4 +366,18 @@ done
                 """))
         .contains("p99");
   }
+
+  @Test
+  void memberWithJvmOnlyOptionsServesAndReportsThem() {
+    Clusters.with(
+        Programs.after(
+            "export JAVA_TOOL_OPTIONS='-XX:+UseG1GC -Xmn1g -XX:TLABSize=1m -Xlog:gc"
+                + " -javaagent:a.jar'"),
+        1,
+        cluster ->
+            assertThat(cluster.member(0).logText())
+                .contains(
+                    "the JVM option -XX:UseG1GC; ignored",
+                    "the JVM option -javaagent:a.jar; ignored"));
+  }
 }
