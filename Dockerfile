@@ -32,7 +32,7 @@ RUN groupadd --gid 10001 keelson \
     && install -d -o keelson -g keelson -m 700 /var/lib/keelson
 COPY --from=build /opt/keelson /opt/keelson
 # Where charts, operators and manifests start etcd's programs.
-RUN for name in etcd etcdctl etcdutl; do ln -s /opt/keelson/bin/keelson "/usr/local/bin/$name"; done
+RUN for name in etcd etcdctl etcdutl; do ln -sr /opt/keelson/bin/keelson "/usr/local/bin/$name"; done
 ENV PATH=/opt/keelson/bin:$PATH \
     LANG=C.UTF-8
 # Numeric, so that Kubernetes can verify runAsNonRoot.

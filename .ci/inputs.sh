@@ -56,7 +56,7 @@ inputs_of() {
       distribution && paths deploy 'docker-compose*' docs/start
       ;;
     packages) distribution && tests_of tools/system-tests ;;
-    helm*) distribution && paths deploy/helm "${scripts[@]}" tools/system-tests/helm docs/start/kubernetes.md ;;
+    *helm*) distribution && paths deploy/helm tools/native "${scripts[@]}" tools/system-tests/helm docs/start/kubernetes.md ;;
     native-build) distribution && paths tools/native ':!tools/native/src/test' ;;
     native-commands) distribution && tests_of cli tools/system-tests common/console integrations/testkit && paths tools/native ;;
     native-members) distribution && tests_of chaos-tests tools/system-tests && paths tools/native ;;

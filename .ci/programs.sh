@@ -45,7 +45,8 @@ require_go() {
 require_python_linters() {
   local place=$PWD/.keelson/python-lint
   [ -x "$place/bin/pip" ] || /usr/bin/python3 -m venv "$place" || return
-  "$place/bin/pip" install -q --no-compile --disable-pip-version-check ruff==0.17.8 mypy==2.5.0 types-grpcio==1.85.0.20261028
+  "$place/bin/pip" install -q --no-compile --disable-pip-version-check ruff==0.17.8 mypy==2.5.0 types-grpcio==1.85.0.20261028 \
+    -r examples/first-client/requirements.txt
 }
 
 # Installed programs are used only if they have the pinned versions.

@@ -12,7 +12,7 @@ commit_shards=(quick full-libraries full-processes console-and-compose)
 mapfile -t all_shards < <(
   printf '%s\n' "${commit_shards[@]}" extended-{core,server,clients,chaos,members,distribution}
   printf '%s\n' console-extended newest-etcd older-java libraries containers packages debian-12 debian-13 helm \
-    helm-restores helm-source native-build native-commands native-members native-deployments
+    helm-source native-build native-commands native-members native-deployments native-helm helm-restores
 )
 
 shard() {
@@ -26,6 +26,7 @@ shard() {
         -Dkeelson.tier=full -Dkeelson.strict=true
       await_background
       built=yes
+      step 'manual: site and links' ./dev docs --built
       ;;
     full-libraries)
       start_in_background released_programs
@@ -63,14 +64,15 @@ shard() {
     debian-12) step 'README on a bare Debian 12, with all quick tests' "$scripts/source-test.sh" --all-tests bookworm ;;
     debian-13) step 'README on a bare Debian 13' "$scripts/source-test.sh" trixie ;;
     helm) step 'Helm chart with real pods' with_docker "$scripts/kubeadm-test.sh" helm ;;
-    helm-restores) step 'Helm chart: restores with real pods' with_docker "$scripts/kubeadm-test.sh" restores ;;
+    helm-restores) step 'Helm chart: restores with native pods' native_chart restores ;;
     helm-source)
       step 'Helm chart: image built from source' with_docker env IMAGE=source CASES=former_volumes "$scripts/kubeadm-test.sh" restores
       ;;
     native-build) step 'native package' require_native_program ;;
-    native-commands) step 'native program: commands' native_tests features commands installers console ;;
-    native-members) step 'native program: members' native_tests members backups chaos ;;
-    native-deployments) step 'native program: deployments' with_docker native_tests kubernetes service image ;;
+    native-commands) step 'native program: commands' native_tests features commands pods migration installers console ;;
+    native-members) step 'native program: members' native_tests members memory damage backups chaos ;;
+    native-deployments) step 'native program: deployments' with_native_image "$scripts/native-test.sh" kubernetes service image ;;
+    native-helm) step 'Helm chart with native pods' native_chart helm ;;
   esac
 }
 
@@ -113,8 +115,11 @@ lint_and_prepare() {
   step 'shell scripts' lint_scripts
   step 'hosted workflow' lint_workflows
   step 'console: lint and types' common/console/check.sh
+  step 'manual: style sheet' common/console/node_modules/.bin/biome ci --error-on-warnings --indent-style=space tools/docs/manual.css
   step 'Go: format, vet and tests' lint_go tools/bench/src/main/go/stall
   step 'Python: format, lint and types' lint_python tools/bench/src/main/go/stall
+  step 'Go tutorial: format and vet' lint_go examples/first-client
+  step 'Python tutorial: format, lint and types' lint_python examples/first-client
   step 'Rust: format and Clippy' lint_rust tools/bench/src/main/rust/tonic-client/Cargo.toml
   # The shard that needs this download repeats it, and reports a failure.
   [[ ${selected[*]:-} != *compose* ]] || nice deploy/compose.sh tree || true
@@ -242,3 +247,7 @@ require_native_program() {
 native_tests() {
   require_native_program && "$scripts/native-test.sh" "$@"
 }
+
+with_native_image() { require_native_program && with_docker env IMAGE=keelson:native "$@"; }
+
+native_chart() { with_native_image "$scripts/kubeadm-test.sh" "$1"; }

@@ -7,13 +7,18 @@ umask 022
 
 usage() {
   cat <<'TXT'
-deploy/package.sh [--native [--quick]] [--public-cas] [built]
+deploy/package.sh [--native [--quick] | --arm64=DIR] [--unpacked] [--public-cas] [built]
 
 Creates target/package/keelson-VERSION-linux-ARCH.tar.gz and, if dpkg-deb is installed, a .deb.
 
   --native  create target/package/keelson-VERSION-native-linux-x64.tar.gz instead, a .deb, a tarball
             with etcd's layout and, if Docker is running, the image keelson:native; see docs/operate/native.md
   --quick   skip most optimizations of the native program, which then runs slower
+  --arm64=DIR
+            also create a JVM tarball for ARM64 from the JMOD files in DIR, which must be those of
+            this JDK's version for ARM64
+  --unpacked
+            create only the directory of this machine's package, and no archives or image of it
   --public-cas
             include Mozilla's CA certificates instead of the JDK's, to which this machine may have
             added private ones; downloads Debian's current package ca-certificates
@@ -80,22 +85,42 @@ write_public_cas() {
   done
 }
 
-lay_out() {
-  mkdir -p "$home/natives"
-  cp -r "$dist/bin" "$dist/lib" "$dist"/*.jvm "$home"
+# add_runtime [OPTION...]: the files that depend on the processor. The options are for jlink.
+add_runtime() {
+  mkdir "$home/natives"
   cp "$dist"/natives/*"$rocksdb"*.so "$dist"/natives/libnetty_*"$netty"*.so "$home/natives"
-  link_programs
-  "$jdk/bin/jlink" --no-header-files --no-man-pages --add-modules "$modules" \
+  "$jdk/bin/jlink" "$@" --no-header-files --no-man-pages --add-modules "$modules" \
     --output "$home/runtime" ||
     fail "cannot create a Java runtime from $jdk. Set KEELSON_JAVA_HOME to a JDK 25 that supports jlink, such as Temurin"
-  [ -z "$public_cas" ] || mv "$public_cas" "$home/runtime/lib/security/cacerts"
+  [ -z "$public_cas" ] || cp --remove-destination "$public_cas" "$home/runtime/lib/security/cacerts"
   chmod -R u=rwX,go=rX "$home"
-  # One time for all files, that of the commit. The cache made next knows the jars by theirs.
+  # One time for all files, that of the commit. The AOT caches know the jars by theirs.
   find "$home" -exec touch -h -d "@$committed" {} +
+}
+
+lay_out() {
+  mkdir "$home"
+  cp -r "$dist/bin" "$dist/lib" "$dist"/*.jvm "$home"
+  link_programs
+  add_runtime
   "$home/runtime/bin/java" -cp "$home/lib/*" \
     dev.keelson.cli.distribution.FinishDistribution "$home" false
   rm "$home/complete" "$home"/*.aot.lock
   add_documents
+}
+
+# It has no AOT caches, which contain machine code for the processor that has created them.
+arm64_tarball() {
+  local original=$home name=keelson-$version-linux-arm64 rocksdb=linux-aarch64 netty=aarch_64
+  local home=$out/$name
+  cp -a "$original" "$home"
+  rm -rf "$home"/{runtime,natives,*.aot}
+  add_runtime --module-path "$arm64_modules"
+  grep -q ld-linux-aarch64 "$home/runtime/bin/java" || fail "the JMOD files in $arm64_modules are not for Linux on ARM64"
+  # The SBOM is that of the original.
+  grep -qxF "$(grep JAVA_VERSION= "$original/runtime/release")" "$home/runtime/release" ||
+    fail "the JMOD files in $arm64_modules are not of the same Java version as $jdk"
+  tarball
 }
 
 lay_out_native() {
@@ -187,18 +212,24 @@ TXT
   rm -r "$tree"
 }
 
-native='' quick='' built='' public_cas=''
+native='' quick='' built='' public_cas='' arm64_modules='' unpacked=''
 for word; do
   case $word in
     --native) native=yes ;;
     --quick) quick=yes ;;
     --public-cas) public_cas=$root/target/public-cas.p12 ;;
+    --arm64=?*) arm64_modules=${word#*=} ;;
+    --unpacked) unpacked=yes ;;
     built) built=yes ;;
     -h | --help) usage && exit ;;
     *) usage >&2 && exit 2 ;;
   esac
 done
 [ -z "$quick" ] || [ -n "$native" ] || fail '--quick needs --native'
+if [ -n "$arm64_modules" ]; then
+  [[ -z $native && $(uname -m) == x86_64 ]] || fail '--arm64 needs an x86-64 machine, and cannot be combined with --native'
+  [ -e "$arm64_modules/java.base.jmod" ] || fail "--arm64: cannot find $arm64_modules/java.base.jmod"
+fi
 dist=$root/cli/target/dist
 [ -z "$native" ] || tools/native/build --check
 require jdk jq unzip
@@ -224,6 +255,7 @@ say "assembling $name, commit $commit"
 if [ -n "$native" ]; then
   rm -rf "$out"/{*-native-*,keelson_*,etcd-v*}
   lay_out_native
+  [ -z "$unpacked" ] || exit 0
   tarball
   etcd_tarball
   deb
@@ -235,6 +267,8 @@ if [ -n "$native" ]; then
 else
   find "$out" -mindepth 1 -maxdepth 1 ! -name '*-native-*' ! -name 'keelson_*' ! -name 'etcd-v*' -exec rm -rf {} +
   lay_out
+  [ -z "$arm64_modules" ] || arm64_tarball
+  [ -z "$unpacked" ] || exit 0
   tarball
   deb
 fi

@@ -9,15 +9,17 @@ usage() {
   cat <<'TXT'
 ./dev release [--rehearsal]
 
-Writes the tarballs, the Debian package, the images, the Helm chart, a Maven repository and the
+Writes the tarballs, the Debian packages, the images, the Helm chart, a Maven repository and the
 manual to target/release, with checksums, SBOMs and third-party notices. The directory appears
 only after each artifact has been installed and run.
 Needs root on Debian for x86-64.
 
-Every shard of .ci/run --all must have passed on this product code, and Java must have the security
-updates that docs/operate/security.md names.
+Every shard of .ci/run --all must have passed on this product code. The images and the ARM64 tarball
+contain Debian 13's JDK, and the other packages contain this machine's, or that in KEELSON_JAVA_HOME.
+If that JDK lacks the security updates that docs/operate/security.md names, its packages are written to
+target/rehearsal instead, and must not be published.
 
-  --rehearsal  require neither, and write to target/rehearsal
+  --rehearsal  require no shards and no security updates, and write everything to target/rehearsal
 TXT
 }
 
@@ -30,6 +32,8 @@ fail() {
 
 # shellcheck source=tools/build/machine.sh
 . tools/build/machine.sh
+# shellcheck source=tools/build/debian-images.sh
+. tools/build/debian-images.sh
 # shellcheck source=.ci/results.sh
 . .ci/results.sh
 # shellcheck source=.ci/programs.sh
@@ -48,32 +52,41 @@ Run .ci/run --all"
   [[ -s docs/results.md && $(<docs/results.md) != *'Not yet measured'* ]] || fail 'the results page is incomplete; run ./dev results'
 }
 
-# check_java ARTIFACT VERSION REMEDY
-check_java() {
-  local minimum problem
+# is_patched ARTIFACT VERSION REMEDY: records a warning if it is not.
+is_patched() {
+  local minimum
   minimum=$(sed -n 's/.* MINIMUM = "\(.*\)";/\1/p' server/src/main/java/dev/keelson/server/support/JavaRuntime.java)
   [ -n "$2" ] || fail "cannot determine the Java version of the $1"
   ! printf '%s\n' "${minimum:?}" "$2" | sort -CV || return 0
-  problem="$1: Java $2 is older than $minimum, and has published security flaws"
-  [[ $destination == */rehearsal ]] || fail "cannot release the $problem. $3"
-  warnings+="DO NOT PUBLISH the $problem"$'\n'
+  warnings+="DO NOT PUBLISH the $1: Java $2 is older than $minimum, and has published security flaws. $3"$'\n'
+  return 1
 }
+
+java_version() { sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p'; }
 
 # The native program contains the class library of its builder. The assembled builder uses the JDK's.
 check_runtimes() {
-  local java builder
-  java=$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$(find_jdk25)/release")
-  check_java 'JVM packages' "$java" 'Set KEELSON_JAVA_HOME to a newer JDK 25; see tools/build/jdks.txt'
+  local java builder remedy='Set KEELSON_JAVA_HOME to a newer JDK 25; see tools/build/jdks.txt'
+  java=$(in_builder "$work" cat /usr/lib/jvm/java-25-openjdk-amd64/release | java_version)
+  is_patched 'images and the ARM64 tarball' "$java" "Wait for Debian's update" || [[ $destination == */rehearsal ]] || fail "$warnings"
+  java=$(java_version <"$(find_jdk25)/release")
+  is_patched 'JVM tarball and Debian package for x86-64' "$java" "$remedy" ||
+    unpatched+=("$name-linux-x64.*" "$name.cdx.json" 'keelson-jvm_*')
   builder=$(tools/native/build --version)
-  [[ $builder == *'assembled from'* ]] || java=$(sed -n 's/.*Runtime Environment.*(build \([0-9.]*\).*/\1/p' <<<"$builder")
-  check_java 'native program' "$java" 'Set GRAALVM_HOME to a newer GraalVM or Mandrel 25'
+  if [[ $builder != *'assembled from'* ]]; then
+    java=$(sed -n 's/.*Runtime Environment.*(build \([0-9.]*\).*/\1/p' <<<"$builder")
+    remedy='Set GRAALVM_HOME to a newer GraalVM or Mandrel 25'
+  fi
+  is_patched 'native tarballs and Debian package' "$java" "$remedy" ||
+    unpatched+=("$name-native-linux-x64.*" "$name-native.cdx.json" 'keelson_*' 'etcd-v*')
   printf %s "$warnings" >&2
 }
 
 prepare_machine() {
   [ "$(id -u)" -eq 0 ] || fail 'installing the artifacts on test systems needs root'
-  require jdk mvn cc zlib unzip jq debootstrap etcdctl etcd age openssl curl ip
-  check_runtimes
+  require jdk mvn cc zlib unzip jq debootstrap etcdctl etcd age openssl curl ip skopeo
+  tools/native/build --check
+  start_emulation
   "$scripts/install-test.sh" able
   require_micromamba
   "$scripts/helm-test.sh" programs
@@ -110,36 +123,13 @@ build_packages() {
   cp target/package/{*.deb,etcd-v*.tar.gz} "target/package/$name-native-linux-x64/share/THIRD-PARTY-NOTICES.txt" "$out"
 }
 
-# The tests' base image lacks security updates, and has this machine's settings and logs. The export
-# has only one layer, in which Docker has emptied the host name and the DNS settings.
-build_base_image() {
-  [ -z "${KEELSON_RUN_IMAGE:-}" ] || return 0
-  # shellcheck disable=SC2016 # for the container's shell
-  container=$(docker create --network host -e DEBIAN_FRONTEND=noninteractive keelson-base:local sh -ec '
-    sed -n "s,/debian/* \([a-z]*\) ,/debian-security \1-security ,p" /etc/apt/sources.list >/etc/apt/sources.list.d/security.list
-    apt-get update -qq --error-on=any
-    apt-get purge -y -qq --autoremove systemd
-    apt-get upgrade -y -qq
-    apt-get clean
-    find /etc/machine-id /var/log /var/lib/apt/lists -type f -delete')
-  docker start -a "$container" >"$work/base.log" 2>&1 || fail "cannot update the base image: $(tail "$work/base.log")"
-  docker export "$container" | docker import - keelson-base:release >/dev/null
+build_base_images() {
+  base_image amd64
+  base_image arm64
+  builder_image
 }
 
-build_images() {
-  local variant base=${KEELSON_RUN_IMAGE:-keelson-base:release}
-  for variant in '' -native; do
-    # In an image, the launcher expects the Java runtime in jre.
-    tar -c --transform "s,^$name$variant-linux-x64,keelson,S;s,^keelson/runtime,keelson/jre,S" \
-      -C target/package "$name$variant-linux-x64" \
-      -C "$root/deploy/image" health package.Dockerfile |
-      docker build -q -f package.Dockerfile --build-arg "RUN_IMAGE=$base" -t "keelson:$version$variant" \
-        --label "org.opencontainers.image.version=$version" - >/dev/null
-    docker save "keelson:$version$variant" | gzip -n >"$out/$name$variant-image.tar.gz"
-    # The test must load the archive.
-    docker rmi "keelson:$version$variant" >/dev/null
-  done
-}
+build_images() { deploy/image/build "$out"; }
 
 build_chart() {
   local helms=(.keelson/helm-*/bin/helm)
@@ -150,25 +140,44 @@ build_chart() {
 }
 
 build_manual() {
-  git archive "--prefix=$name-manual/" -o "$out/$name-manual.tar.gz" HEAD ./*.md docs deploy/{grafana,prometheus,helm} examples \
-    common/api/src/main/proto tools/build/jdks.txt
-}
-
-write_checksums() {
-  {
-    git log -1 --format="${destination##*/} of commit %H"
-    printf %s "$warnings"
-    .ci/run --list
-  } >"$out/TESTS.txt"
-  (cd "$out" && sha256sum -- * >"$work/SHA256SUMS")
-  mv "$work/SHA256SUMS" "$out"
+  ./dev docs
+  git archive "--prefix=$name-manual/" HEAD ./*.md docs ':!docs/SUMMARY.md' deploy/{grafana,prometheus,helm} examples \
+    common/api/src/main/proto tools/build/jdks.txt | tar -x -C "$work"
+  cp -r target/docs "$work/$name-manual/site"
+  archive -C "$work" "$name-manual" >"$out/$name-manual.tar.gz"
 }
 
 test_artifacts() { "$scripts/release-test.sh" "$out" "$version"; }
 
+# finish DIRECTORY DESTINATION
+finish() {
+  {
+    git log -1 --format="${2##*/} of commit %H"
+    printf %s "$warnings"
+    .ci/run --list
+  } >"$1/TESTS.txt"
+  (cd "$1" && sha256sum -- * >"$work/SHA256SUMS")
+  mv "$work/SHA256SUMS" "$1"
+  rm -rf "$2"
+  mv "$1" "$2"
+  say "wrote $2:"
+  ls -lh "$2"
+}
+
+withhold_unpatched_packages() {
+  local pattern
+  [[ $destination == */release && ${#unpatched[@]} -gt 0 ]] || return 0
+  mkdir "$work/unpatched"
+  for pattern in "${unpatched[@]}"; do
+    find "$out" -name "$pattern" -exec mv -t "$work/unpatched" {} +
+  done
+  warnings+='These packages are only in target/rehearsal.'$'\n'
+  finish "$work/unpatched" "$root/target/rehearsal"
+}
+
 clean_up() {
   [ -z "$stage" ] || say "failed to ${stage//_/ }; ${destination#"$root"/} was not written"
-  [ -z "$container" ] || docker rm -f "$container" >/dev/null
+  stop_emulation
   [ -z "$started_docker" ] || deploy/compose.sh stop
   rm -rf "$work"
 }
@@ -184,19 +193,18 @@ esac
 [ $# -gt 0 ] || check_release
 
 export DOCKER_BUILDKIT=0
-started_docker='' container='' stage='' warnings='' out=$destination.incomplete work=$(mktemp -d)
+started_docker='' stage='' warnings='' unpatched=() out=$destination.incomplete work=$(mktemp -d)
 trap clean_up EXIT
 rm -rf "$out"
 mkdir -p "$out"
-for stage in prepare_machine build_libraries build_packages build_base_image build_images build_chart build_manual \
-  write_checksums test_artifacts; do
+for stage in prepare_machine build_base_images check_runtimes build_libraries build_images build_packages build_chart \
+  build_manual test_artifacts; do
   say "${stage//_/ } (after $SECONDS s)"
   "$stage"
 done
 stage=
 [ "$(product_hash)" = "$product" ] || fail 'the files changed during the build'
-rm -rf "$destination"
-mv "$out" "$destination"
-ls -lh "$destination"
+withhold_unpatched_packages
+finish "$out" "$destination"
 say "built and tested $version in $SECONDS s: $destination"
 printf %s "$warnings" >&2

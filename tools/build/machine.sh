@@ -61,6 +61,7 @@ is_there() {
   case $1 in
     jdk) is_jdk25 "$(find_jdk25)" ;;
     mvn) can_use_wrapper || has_installed_maven ;;
+    qemu-user-static) [ -e /usr/lib/binfmt.d/qemu-aarch64.conf ] ;;
     zlib) [ -e /usr/include/zlib.h ] ;;
     default-jre-headless) [ -x /usr/lib/jvm/default-java/bin/java ] ;;
     nft) command -v nft >/dev/null || [ -x /usr/sbin/nft ] ;;

@@ -181,6 +181,23 @@ install_chart() {
   verify 3 "installed with Helm $helm_version"
 }
 
+has_replaced_image() {
+  charts get pod store-keelson-2 -o json | jq -e --arg old "$1" '.status.containerStatuses[0] | .ready and .imageID != $old'
+}
+
+# A pod gets another program when it moves to a node with another processor.
+mixed_images() {
+  local first next acknowledged image old
+  install_chart
+  for image in ${OTHER_IMAGES:-}; do
+    docker save "$image" | quietly on 21 ctr -n k8s.io images import --all-platforms -
+    old=$(charts get pod store-keelson-2 -o 'jsonpath={.status.containerStatuses[0].imageID}')
+    quietly charts set image pod/store-keelson-2 "*=$image"
+    within 600 has_replaced_image "$old"
+    verify 3 "pod 2 runs $image on $(charts exec store-keelson-2 -- uname -m)"
+  done
+}
+
 helm_chart() {
   local first next acknowledged
   install_chart

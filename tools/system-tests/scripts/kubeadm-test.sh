@@ -13,7 +13,7 @@ Usage: tools/system-tests/scripts/kubeadm-test.sh [STEP...]     (default: extern
   stacked   install three nodes with one member each: init, join, kill the leader, upgrade, reset
   helm      run the Helm chart on one node: install, scale, delete pods and volumes, upgrade, restore
             (HELM_VERSION=3.19.0 selects Helm 3)
-  chart     only install the Helm chart, and write to it
+  chart     only install the Helm chart, and write to it (one pod then runs each image in OTHER_IMAGES)
   restores  restore with the chart after lost volumes, namespaces and rollbacks, and upgrade the released chart
             (CASES selects cases of kubeadm-restores.sh)
 
@@ -359,7 +359,7 @@ for step in "$@"; do
   remove_machines
   case $step in
     helm) helm_chart ;;
-    chart) install_chart ;;
+    chart) mixed_images ;;
     *) "$step" ;;
   esac
 done

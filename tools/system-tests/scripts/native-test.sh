@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 scripts=tools/system-tests/scripts
-parts=(features commands members installers backups chaos console kubernetes service image)
+parts=(features commands members memory damage migration pods installers backups chaos console kubernetes service image)
 
 usage() {
   cat <<TXT
@@ -14,7 +14,11 @@ Tests the program that ./dev package --native has built, or the one in NATIVE_PR
 
   features    conformance, a cluster of JVM and native members, tracing, JWT, encrypted backups, history, bench
   commands    the client commands, up, and a member's signals and logs
-  members     crashes, corrupt data, full disks, small heaps, memory limits, TLS and upgrades from the last release
+  members     crashes, full disks, TLS and upgrades from the last release
+  memory      small heaps, memory limits and misbehaving clients
+  damage      corrupt files, and their repair
+  migration   a migration from etcd and back, and an attempt at a rolling one
+  pods        the commands that the Helm chart runs, as plain processes
   installers  etcd's flags and files as kubeadm, RKE2 and other installers use them
   backups     backups to S3, and restores
   chaos       the chaos scenarios
@@ -51,10 +55,13 @@ run_part() {
         KeelsonTransferTest EditCommandTest ClientQuotaTest SignalExitTest
       ;;
     members)
-      java_tests system-tests KillAndRestartTest LaggingFollowerTest DamagedDataTest FullDiskTest \
-        LargeRequestTest MemoryLimitTest LargeDeleteTest SecureClientsTest StrangersTest RollingUpgradeTest \
-        PrivateFilesTest ConnectionFloodTest
+      java_tests system-tests KillAndRestartTest LaggingFollowerTest FullDiskTest SecureClientsTest StrangersTest \
+        RollingUpgradeTest PrivateFilesTest ConnectionFloodTest
       ;;
+    memory) java_tests system-tests LargeRequestTest MemoryLimitTest LargeDeleteTest ClientMemoryTest GreedyRequestsTest ;;
+    damage) java_tests system-tests DamagedDataTest CorruptionOracleTest ;;
+    migration) java_tests system-tests MigrationOracleTest RollingImageChangeTest ;;
+    pods) java_tests cli PodProcessTest ReconcileProcessTest ;;
     installers) java_tests system-tests DistributionStartersTest ;;
     backups) java_tests system-tests BucketBackupTest BucketAccessTest RestoreDrillTest ;;
     chaos) java_tests chaos-tests ScenarioTest ;;

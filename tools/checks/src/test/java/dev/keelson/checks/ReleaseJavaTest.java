@@ -1,9 +1,9 @@
 package dev.keelson.checks;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,48 +13,66 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("full")
 @Tag("safety")
 class ReleaseJavaTest {
-  /** The real script, on a machine where the step after the check fails. */
+  /** The real script, with stages that only create empty artifacts. */
+  @SuppressWarnings("InlineFormatString")
   private static final String RELEASE =
       """
       tar -c -C "$ROOT" .ci .gitignore .mvn deploy/release.sh tools/build \\
         server/src/main/java/dev/keelson/server/support/JavaRuntime.java | tar -x
-      mkdir -p docs jdk tools/native tools/system-tests/scripts
+      mkdir -p docs jdk tools/native
       echo -Drevision=1.0.0 >.mvn/maven.config
       echo '## 1.0.0' | tee docs/results.md >CHANGELOG.md
-      echo 'require() { :; }; id() { echo 0; }; find_jdk25() { echo jdk; }' >>tools/build/machine.sh
-      printf 'JAVA_VERSION="%s"\\n' "$1" >jdk/release
+      echo 'JAVA_VERSION="%s"' >jdk/release
       echo : >.ci/run
-      echo "echo '$2'" >tools/native/build
-      echo 'echo accepted; exit 1' >tools/system-tests/scripts/install-test.sh
+      echo "echo '%s'" >tools/native/build
       chmod -R +x tools
+      cat >stubs <<'END'
+      for stub in prepare_machine test_artifacts $(compgen -A function build_); do
+        eval "$stub() { :; }"
+      done
+      find_jdk25() { echo jdk; }
+      in_builder() { echo 'JAVA_VERSION="%s"'; }
+      build_packages() {
+        touch "$out"/{keelson{,-jvm}_1.deb,{etcd-v3,$name{,-native}-linux-x64}.tar.gz}
+        touch "$out/$name"-{native-image,linux-arm64}.tar.gz
+      }
+      END
+      sed -i '/^trap /a . ./stubs' deploy/release.sh
       git init -q && git add -A
       git -c user.name=test -c user.email=test@localhost -c commit.gpgsign=false commit -qm first
-      deploy/release.sh $3
+      deploy/release.sh %s || :
       """;
 
   @TempDir private Path clone;
 
   @ParameterizedTest
   @CsvSource({
-    "25.0.5.0.3, assembled from, '', false, JVM packages: Java 25.0.5.0.3 is older",
-    "25.0.99, Runtime Environment (build 25.0.2+10), '', false, native program: Java 25.0.2 is"
-        + " older",
-    "25.0.99, other text, '', false, cannot determine",
-    "25.0.3, assembled from, --rehearsal, true, DO NOT PUBLISH",
-    "25.0.99, assembled from, '', true, accepted",
-    "25.0.99, Runtime Environment (build 25.0.99+1), '', true, accepted"
+    "25.0.5.0.3, assembled from, 25.0.99, '', 2, 5, Java 25.0.5.0.3 is older",
+    "25.0.99, Runtime Environment (build 25.0.2+10), 25.0.99, '', 4, 3, Java 25.0.2 is older",
+    "25.0.99, other text, 25.0.99, '', 0, 0, cannot determine",
+    "25.0.99, assembled from, 25.0.3, '', 0, 0, DO NOT PUBLISH the images",
+    "25.0.3, assembled from, 25.0.3, --rehearsal, 0, 7, DO NOT PUBLISH",
+    "25.0.99, assembled from, 25.0.99, '', 7, 0, built and tested",
+    "25.0.99, Runtime Environment (build 25.0.99+1), 25.0.99, '', 7, 0, built and tested"
   })
-  void onlyARehearsalAcceptsAnOutdatedJava(
-      String jdk, String nativeImage, String option, boolean accepted, String message)
+  void packageWithAnOutdatedJavaIsOnlyRehearsed(
+      String jdk,
+      String nativeImage,
+      String debianJdk,
+      String option,
+      int released,
+      int rehearsed,
+      String message)
       throws Exception {
-    var builder = new ProcessBuilder("bash", "-ec", RELEASE, "release", jdk, nativeImage, option);
-    // In a git hook, these variables name the real repository.
-    builder.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
-    builder.environment().put("ROOT", Repository.ROOT.toString());
-    Process process = builder.directory(clone.toFile()).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    String output = Shell.run(clone, RELEASE.formatted(jdk, nativeImage, debianJdk, option));
 
     assertThat(output).contains(message);
-    assertThat(output.contains("accepted")).as(output).isEqualTo(accepted);
+    assertThat(packagesIn("release")).as(output).hasSize(released);
+    assertThat(packagesIn("rehearsal")).as(output).hasSize(rehearsed);
+  }
+
+  private List<String> packagesIn(String directory) throws Exception {
+    String script = "cd target/" + directory + " 2>/dev/null || exit 0; sha256sum -c SHA256SUMS";
+    return Shell.run(clone, script).lines().filter(line -> !line.startsWith("TESTS")).toList();
   }
 }
