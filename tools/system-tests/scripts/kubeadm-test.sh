@@ -23,7 +23,7 @@ Exit codes: 0 passed, 1 failed, 77 skipped because this machine cannot run the t
 Set KEEP=1 to keep the containers for inspection. The next run removes them.
 Set CHART=DIR/keelson to test an unpacked chart instead of deploy/helm/keelson.
 Set IMAGE=NAME to test an existing image instead of building keelson:local.
-Set IMAGE=source to build the image with Maven inside Docker, as the Helm guide does.
+Set IMAGE=source to build the image with Maven inside Docker.
 TXT
 }
 

@@ -40,8 +40,8 @@ public record Allowance(double neededBytes, double memoryBytes, double processor
                   + "has too little memory: it may use %.0f MiB, and the limit is %.0f MiB"
                       .formatted(Math.ceil(neededBytes / MIB), Math.floor(memoryBytes / MIB)),
               "Raise the limit of its container or service, or lower its heap with"
-                  + " KEELSON_JAVA_OPTS=-XmxSIZE. The kernel kills a member that exceeds the"
-                  + " limit."));
+                  + " KEELSON_JAVA_OPTS=-XmxSIZE. The kernel kills or throttles a member that"
+                  + " exceeds the limit."));
     }
     if (processors < 1) {
       found.add(

@@ -220,7 +220,7 @@ class RollingUpgradeTest {
     }
   }
 
-  /** The steps of docs/operate/upgrade.md for data directories that this build has created. */
+  /** The steps of older-releases.md for data directories that this build has created. */
   @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("releasesOfAnOlderClusterVersion")
   @Tag("UP-mixed")
@@ -248,7 +248,7 @@ class RollingUpgradeTest {
         PATIENT);
   }
 
-  /** Includes the steps of docs/operate/upgrade.md for a cluster that has used the level. */
+  /** Includes the steps of older-releases.md for a cluster that has used the level. */
   @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("releasesWithoutLargeDeletes")
   @Tag("UP-level")
