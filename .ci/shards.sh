@@ -12,7 +12,7 @@ commit_shards=(quick full-libraries full-processes console-and-compose)
 mapfile -t all_shards < <(
   printf '%s\n' "${commit_shards[@]}" extended-{core,server,clients,chaos,members,distribution}
   printf '%s\n' console-extended newest-etcd older-java libraries containers packages debian-12 debian-13 helm \
-    helm-source native-build native-commands native-members native-deployments native-helm helm-restores
+    helm-restores helm-source native-{build,commands,members,deployments,helm,helm-restores}
 )
 
 shard() {
@@ -64,7 +64,7 @@ shard() {
     debian-12) step 'README on a bare Debian 12, with all quick tests' "$scripts/source-test.sh" --all-tests bookworm ;;
     debian-13) step 'README on a bare Debian 13' "$scripts/source-test.sh" trixie ;;
     helm) step 'Helm chart with real pods' with_docker "$scripts/kubeadm-test.sh" helm ;;
-    helm-restores) step 'Helm chart: restores with native pods' native_chart restores ;;
+    helm-restores) step 'Helm chart: restores with real pods' with_docker "$scripts/kubeadm-test.sh" restores ;;
     helm-source)
       step 'Helm chart: image built from source' with_docker env IMAGE=source CASES=former_volumes "$scripts/kubeadm-test.sh" restores
       ;;
@@ -73,6 +73,7 @@ shard() {
     native-members) step 'native program: members' native_tests members memory damage backups chaos ;;
     native-deployments) step 'native program: deployments' with_native_image "$scripts/native-test.sh" kubernetes service image ;;
     native-helm) step 'Helm chart with native pods' native_chart helm ;;
+    native-helm-restores) step 'Helm chart: restores with native pods' native_chart restores ;;
   esac
 }
 

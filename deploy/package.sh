@@ -141,7 +141,7 @@ image() {
     base=keelson-base:local
   fi
   tar -c --transform "s,^$name,keelson,S" -C "$out" "$name" -C "$root/deploy/image" health package.Dockerfile |
-    docker build -q -f package.Dockerfile --build-arg "RUN_IMAGE=$base" -t keelson:native - >/dev/null ||
+    docker build -q -f package.Dockerfile --platform linux/amd64 --build-arg "RUN_IMAGE=$base" -t keelson:native - >/dev/null ||
     fail "cannot build the image from $base; KEELSON_RUN_IMAGE selects another base image. The tarball is complete"
   docker run --rm --network none keelson:native version >/dev/null ||
     fail "the program does not run in $base; set KEELSON_RUN_IMAGE to an image with this machine's glibc or a newer one"

@@ -120,7 +120,7 @@ build_packages() {
     cp "target/package/$name$variant-linux-x64.tar.gz" "$out"
     cp "target/package/$name$variant-linux-x64/share/sbom.cdx.json" "$out/$name$variant.cdx.json"
   done
-  cp target/package/{*.deb,etcd-v*.tar.gz} "target/package/$name-native-linux-x64/share/THIRD-PARTY-NOTICES.txt" "$out"
+  cp target/package/{*.deb,etcd-v*.tar.gz} "$out"
 }
 
 build_base_images() {

@@ -5,7 +5,7 @@ replicaCount: 3
 # "existing" forbids creating an empty cluster, even if all volumes are empty.
 initialClusterState: ""
 
-# No image is published. Load a release's image or build one, and push it to your registry.
+# No image is published. The guide shows how to copy one for x86-64 and ARM64 to your registry.
 image:
   registry: ""
   repository: keelson

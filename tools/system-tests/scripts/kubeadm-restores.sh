@@ -1,8 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # Sourced by kubeadm-test.sh, which sets the variables.
 # The step "restores": the chart never serves older or empty data. It uses the node of kubeadm-helm.sh.
 
-released=bd29d172
-cases=(two_timelines lost_password former_volumes encrypted released_chart)
+cases=(two_timelines lost_password former_volumes encrypted first_chart latest_chart)
 
 # The guide's "docker build", with a local image in place of Maven's. The build needs no network.
 source_image() {
@@ -19,6 +18,7 @@ source_image() {
 # Extracts the released chart, and loads its image into the node.
 released_programs() {
   local tag=localhost/keelson:$released
+  rm -rf "$state/released"
   mkdir "$state/released"
   git archive "$released" | tar -x -C "$state/released"
   if ! docker image inspect "$tag" >/dev/null 2>&1; then
@@ -195,14 +195,20 @@ encrypted() {
   leave
 }
 
+first_chart() { released_chart bd29d172 /restore-1; }
+
+latest_chart() { released_chart 0526de03; }
+
+# released_chart COMMIT [FOLDER]: that chart writes the backups after a restore to this folder.
 released_chart() {
+  local released=$1
   local old=localhost/keelson:$released values=replicaCount=3,restore.generation=1
   released_programs
-  enter released
+  enter "released-$released"
   chart=/shared/released/deploy/helm/keelson image=$old quietly store install replicaCount=3 --wait
   save a
   chart=/shared/released/deploy/helm/keelson image=$old quietly store upgrade $values --wait
-  save b released/restore-1
+  save b "$namespace${2:-}"
   quietly store upgrade $values --wait
   put c
   quietly helm rollback store --timeout 10m --wait

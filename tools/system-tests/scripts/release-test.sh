@@ -75,10 +75,11 @@ trusted_cas() {
   done
 }
 
-# The shards have tested another build of the same code.
+# The shards have tested another build of the same code. The image's program also has another JDK and glibc.
 native_features() {
   NATIVE_PROGRAM=$PWD/$name-native-linux-x64/bin/keelson "$scripts/native-test.sh" features
-  in_builder "$PWD/images" env "NATIVE_PROGRAM=$root/target/package/native/bin/keelson" "$scripts/native-test.sh" features
+  in_builder "$PWD/images" env "NATIVE_PROGRAM=$root/target/package/native/bin/keelson" "$scripts/native-test.sh" \
+    features memory damage migration
 }
 
 await_health() {

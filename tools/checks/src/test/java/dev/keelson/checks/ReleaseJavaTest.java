@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,36 +45,58 @@ class ReleaseJavaTest {
       deploy/release.sh %s || :
       """;
 
+  private static final List<String> PACKAGES =
+      List.of(
+          "keelson_1.deb",
+          "keelson-jvm_1.deb",
+          "etcd-v3.tar.gz",
+          "keelson-1.0.0-linux-x64.tar.gz",
+          "keelson-1.0.0-native-linux-x64.tar.gz",
+          "keelson-1.0.0-native-image.tar.gz",
+          "keelson-1.0.0-linux-arm64.tar.gz");
+
   @TempDir private Path clone;
 
   @ParameterizedTest
   @CsvSource({
-    "25.0.5.0.3, assembled from, 25.0.99, '', 2, 5, Java 25.0.5.0.3 is older",
-    "25.0.99, Runtime Environment (build 25.0.2+10), 25.0.99, '', 4, 3, Java 25.0.2 is older",
-    "25.0.99, other text, 25.0.99, '', 0, 0, cannot determine",
-    "25.0.99, assembled from, 25.0.3, '', 0, 0, DO NOT PUBLISH the images",
-    "25.0.3, assembled from, 25.0.3, --rehearsal, 0, 7, DO NOT PUBLISH",
-    "25.0.99, assembled from, 25.0.99, '', 7, 0, built and tested",
-    "25.0.99, Runtime Environment (build 25.0.99+1), 25.0.99, '', 7, 0, built and tested"
+    "25.0.5.0.3, assembled from, 25.0.99, '', image|arm64, Java 25.0.5.0.3 is older",
+    "25.0.99, Runtime Environment (build 25.0.2+10), 25.0.99, '', image|arm64|jvm|0-linux, Java"
+        + " 25.0.2 is older",
+    "25.0.99, other text, 25.0.99, '', nothing, cannot determine",
+    "25.0.99, assembled from, 25.0.3, '', nothing, DO NOT PUBLISH the images",
+    "25.0.3, assembled from, 25.0.3, --rehearsal, nothing, DO NOT PUBLISH",
+    "25.0.99, assembled from, 25.0.99, '', ., built and tested",
+    "25.0.99, Runtime Environment (build 25.0.99+1), 25.0.99, '', ., built and tested"
   })
   void packageWithAnOutdatedJavaIsOnlyRehearsed(
       String jdk,
       String nativeImage,
       String debianJdk,
       String option,
-      int released,
-      int rehearsed,
+      String released,
       String message)
       throws Exception {
     String output = Shell.run(clone, RELEASE.formatted(jdk, nativeImage, debianJdk, option));
 
     assertThat(output).contains(message);
-    assertThat(packagesIn("release")).as(output).hasSize(released);
-    assertThat(packagesIn("rehearsal")).as(output).hasSize(rehearsed);
+    var parts =
+        PACKAGES.stream()
+            .collect(Collectors.partitioningBy(Pattern.compile(released).asPredicate()));
+    assertThat(packagesIn("release"))
+        .as(output)
+        .containsExactlyInAnyOrderElementsOf(parts.get(true));
+    assertThat(packagesIn("rehearsal"))
+        .as(output)
+        .containsExactlyInAnyOrderElementsOf(
+            output.contains("failed to") ? List.of() : parts.get(false));
   }
 
   private List<String> packagesIn(String directory) throws Exception {
     String script = "cd target/" + directory + " 2>/dev/null || exit 0; sha256sum -c SHA256SUMS";
-    return Shell.run(clone, script).lines().filter(line -> !line.startsWith("TESTS")).toList();
+    return Shell.run(clone, script)
+        .lines()
+        .filter(line -> !line.startsWith("TESTS"))
+        .map(line -> line.replace(": OK", ""))
+        .toList();
   }
 }

@@ -84,7 +84,7 @@ public final class NativeMain {
       RuntimeOptions.set(name, descriptor.convertValue(value));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "KEELSON_JAVA_OPTS: invalid value '" + value + "' for " + name, e);
+          "invalid value '" + value + "' for the Java option " + name, e);
     }
   }
 

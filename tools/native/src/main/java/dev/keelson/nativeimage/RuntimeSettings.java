@@ -2,11 +2,11 @@ package dev.keelson.nativeimage;
 
 import dev.keelson.machine.limits.ProcessLimits;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.StringTokenizer;
 import java.util.regex.Pattern;
 
 /**
@@ -34,6 +34,15 @@ record RuntimeSettings(
   private static final List<String> VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", OWN_VARIABLE, "_JAVA_OPTIONS");
 
+  private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"|'([^']*)'");
+  private static final Pattern WORD = Pattern.compile("(?:" + QUOTED + "|\\S)++");
+
+  /** In a JVM, {@code member.jvm} overrides these options of the variables that precede it. */
+  private static final Pattern OVERRIDDEN =
+      Pattern.compile(
+          "-(Xm[sn]|XX:(MinHeap|MaxNew|MaxDirectMemory)Size|XX:.ExitOnOutOfMemoryError"
+              + "|Dio.netty.(try|leakDetection|jfr)|Dslf4j|Duser.(language|country)).*");
+
   private static final Map<String, String> SHORT_NAMES =
       Map.of("-Xmx", "MaxHeapSize", "-Xms", "MinHeapSize", "-Xmn", "MaxNewSize");
 
@@ -49,9 +58,7 @@ record RuntimeSettings(
         new RuntimeSettings(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
     boolean takesAllOptions = line.needsMemberHeap() || line.isLoadGenerator();
     for (String variable : VARIABLES) {
-      for (var words = new StringTokenizer(variables.getOrDefault(variable, ""));
-          words.hasMoreTokens(); ) {
-        String word = words.nextToken();
+      for (String word : wordsOf(variable, variables.getOrDefault(variable, ""))) {
         // Commands often run in a member's environment, and "up" passes the options to its members.
         if (takesAllOptions
             || (isProperty(word) && !variable.equals(OWN_VARIABLE))
@@ -66,6 +73,19 @@ record RuntimeSettings(
         Math.clamp((long) Math.ceil(limits.processors().orElse(processors)), 1, processors));
     settings.setDefault("ExitOnOutOfMemoryError", takesAllOptions);
     return settings;
+  }
+
+  /** A JVM removes quotes from its own variables, and the launcher does not. */
+  private static List<String> wordsOf(String variable, String value) {
+    if (variable.equals(OWN_VARIABLE)) {
+      return Arrays.stream(value.split("\\s+")).filter(word -> !word.isEmpty()).toList();
+    }
+    boolean precedes = VARIABLES.indexOf(variable) < VARIABLES.indexOf(OWN_VARIABLE);
+    return WORD.matcher(value)
+        .results()
+        .map(word -> QUOTED.matcher(word.group()).replaceAll("$1$2"))
+        .filter(word -> !(precedes && OVERRIDDEN.matcher(word).matches()))
+        .toList();
   }
 
   /** The runtime refuses sizes that contradict each other, so the defaults follow the user's. */
@@ -102,7 +122,7 @@ record RuntimeSettings(
       }
     }
     throw new IllegalArgumentException(
-        "KEELSON_JAVA_OPTS: invalid value '%s' for %s: expected a size such as 512m or 2g"
+        "invalid value '%s' for the Java option %s: expected a size such as 512m or 2g"
             .formatted(value, name));
   }
 
@@ -138,6 +158,7 @@ record RuntimeSettings(
   private static boolean isProperty(String word) {
     return word.matches("-D[^=].*")
         && !word.startsWith("-Dlogback.configurationFile")
+        && !word.startsWith("-Dio.netty.noUnsafe")
         && !word.startsWith("-Dcom.sun.management.");
   }
 

@@ -71,7 +71,7 @@ class RuntimeSettingsTest {
   void invalidHeapSizeIsRefused(String option) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> of("server", UNLIMITED, option))
-        .withMessageContaining("KEELSON_JAVA_OPTS: invalid value '" + option.substring(4) + "'");
+        .withMessageContaining("invalid value '" + option.substring(4) + "'");
   }
 
   @Test
@@ -98,6 +98,7 @@ class RuntimeSettingsTest {
   @ValueSource(
       strings = {
         "-Xmn1g",
+        "-Dio.netty.noUnsafe=true",
         "-XX:TLABSize=1m",
         "-Dcom.sun.management.jmxremote.port=9010",
         "-javaagent:a.jar"
@@ -117,13 +118,21 @@ class RuntimeSettingsTest {
             "JAVA_TOOL_OPTIONS",
             "-Xmx1g -Da=1",
             "JDK_JAVA_OPTIONS",
-            "-Db=2",
+            "-Db=\"2 3\" '-Dc=$'",
             "KEELSON_JAVA_OPTS",
             "-Xmx2g");
 
     var settings = RuntimeSettings.of(CommandLine.of("keelson", command), UNLIMITED, 8, variables);
 
     assertThat(settings.options()).containsEntry("MaxHeapSize", "2g");
-    assertThat(settings.properties()).isEqualTo(Map.of("a", "1", "b", "2"));
+    assertThat(settings.properties()).isEqualTo(Map.of("a", "1", "b", "2 3", "c", "$"));
+  }
+
+  @Test
+  void optionsThatAJvmMemberOverridesHaveNoEffect() {
+    var variables = Map.of("JAVA_TOOL_OPTIONS", "-Xms2g -Xmn1m -XX:MaxDirectMemorySize=10M");
+
+    assertThat(RuntimeSettings.of(CommandLine.of("keelson", "server"), UNLIMITED, 8, variables))
+        .isEqualTo(of("server", UNLIMITED, ""));
   }
 }

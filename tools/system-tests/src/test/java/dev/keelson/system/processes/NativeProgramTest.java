@@ -371,7 +371,7 @@ done
   void memberWithJvmOnlyOptionsServesAndReportsThem() {
     Clusters.with(
         Programs.after(
-            "export JAVA_TOOL_OPTIONS='-XX:+UseG1GC -Xmn1g -XX:TLABSize=1m -Xlog:gc"
+            "export _JAVA_OPTIONS='-XX:+UseG1GC -Xmn1g -XX:TLABSize=1m -Xlog:gc"
                 + " -javaagent:a.jar'"),
         1,
         cluster ->

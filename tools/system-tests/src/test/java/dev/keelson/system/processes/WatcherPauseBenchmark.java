@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Keeps 600,000 watchers on a leader with the default timeouts, and replaces them until the heap
  * has had three full collections. Prints the longest pause, and fails after an election: {@code
- * ./dev test system-tests WatcherPauseBenchmark}.
+ * NATIVE_PROGRAM=PATH ./dev test system-tests WatcherPauseBenchmark}.
  */
 @Timeout(1_800)
 class WatcherPauseBenchmark {
@@ -49,8 +49,11 @@ class WatcherPauseBenchmark {
       var leader = Clusters.awaitLeader(cluster);
       try (var client = KeelsonClient.connect(leader.endpoint())) {
         long term = client.maintenance().status(leader.endpoint()).raftTerm();
-        replaceWatchers(leader, prefixes);
-        client.kv().put("written", "afterwards");
+        try (var writers = Writers.start(cluster.endpoints(), 1, "steady")) {
+          replaceWatchers(leader, prefixes);
+          writers.awaitMore(10);
+        }
+
         System.out.printf(
             "prefixes: %b, full collections: %s ms, longest other: %d ms%n",
             prefixes, pauses(leader, true), Collections.max(pauses(leader, false)));
