@@ -1,0 +1,248 @@
+package dev.keelson.system.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.keelson.api.etcdserverpb.MoveLeaderRequest;
+import dev.keelson.conformance.store.Store;
+import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.machine.net.ReservedPort;
+import dev.keelson.member.testing.ClusterLayout;
+import dev.keelson.member.testing.MemberProcess;
+import dev.keelson.member.testing.MemberSpec;
+import dev.keelson.member.testing.Members;
+import dev.keelson.member.testing.ProcessCluster;
+import dev.keelson.member.testing.Program;
+import dev.keelson.member.testing.TestProcess;
+import dev.keelson.tls.CertificateDirectory;
+import dev.keelson.tls.TlsException;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.GrpcSslContexts;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * Three members with mutual TLS and continuous backups, and their faults. The first member is never
+ * restarted, because a restart hides leaks. Only {@link #connect} is thread-safe.
+ */
+final class EnduranceCluster implements AutoCloseable {
+  enum Fault {
+    KILL_LEADER,
+    KILL_FOLLOWER,
+    PAUSE_LEADER,
+    PAUSE_FOLLOWER,
+    RESTART_LEADER,
+    LOSE_DISK
+  }
+
+  private static final int SIGTERM_EXIT_CODE = 143;
+
+  private static final Pattern ERROR =
+      Pattern.compile(
+          "^\\S+ ERROR |Exception in thread|OutOfMemoryError|LEAK:"
+              + "|backup failed|backup history ends|backups are incomplete");
+
+  /** A busy machine causes these errors in a healthy member. The chaos tests accept them too. */
+  private static final Pattern SLOW =
+      Pattern.compile("makes no progress|(WAL disk|apply loop) is stalled");
+
+  // Unlike in other tests, a native member has its default heap.
+  private final Program.Keelson program =
+      Program.Keelson.nativeProgram()
+          .map(path -> new Program.Keelson(List.of(path.toString())))
+          .orElseGet(Members::ofThisBuild);
+  private final ClusterLayout layout = ClusterLayout.of(3, List.of());
+  private final List<MemberProcess> members = new ArrayList<>();
+  private final List<ReservedPort> tlsPorts = new ArrayList<>();
+  private final AtomicInteger connections = new AtomicInteger();
+  private final Path directory;
+  private final SslContext tls;
+
+  EnduranceCluster(Path directory, Duration backupInterval) throws IOException, TlsException {
+    this.directory = directory;
+    var certificates = CertificateDirectory.open(data().resolve("tls"), Instant.now());
+    var client = certificates.client();
+    tls =
+        GrpcSslContexts.forClient()
+            .trustManager(certificates.authority().toFile())
+            .keyManager(client.certificate().toFile(), client.key().toFile())
+            .build();
+    for (MemberSpec plain : layout.members()) {
+      tlsPorts.add(ReservedPort.any());
+      String peerUrl = plain.peerUrl().replace("http:", "https:");
+      MemberSpec spec =
+          plain
+              .withDataDir(data().resolve(plain.name()))
+              .withInitialCluster(plain.initialCluster().replace("http:", "https:"))
+              .withFlags(
+                  // The load uses TLS. MemberProcess and StoreCheck need the plain port.
+                  "--listen-client-urls=http://%s,https://%s"
+                      .formatted(plain.endpoint(), tlsPorts.getLast().endpoint()),
+                  "--listen-peer-urls=" + peerUrl,
+                  "--initial-advertise-peer-urls=" + peerUrl,
+                  "--backup-dir=" + backups(),
+                  "--backup-interval=" + backupInterval.toSeconds() + "s",
+                  "--backup-keep=2");
+      var own = certificates.member(spec.name(), List.of("127.0.0.1"));
+      for (String prefix : List.of("--", "--peer-")) {
+        spec =
+            spec.withFlags(
+                prefix + "cert-file=" + own.certificate(),
+                prefix + "key-file=" + own.key(),
+                prefix + "trusted-ca-file=" + certificates.authority(),
+                prefix + "client-cert-auth");
+      }
+      members.add(new MemberProcess(program, spec, directory.resolve(spec.name() + ".log")));
+    }
+  }
+
+  void start() {
+    members.forEach(MemberProcess::start);
+    members.forEach(MemberProcess::awaitServing);
+  }
+
+  List<MemberProcess> members() {
+    return List.copyOf(members);
+  }
+
+  List<String> endpoints() {
+    return members.stream().map(MemberProcess::endpoint).toList();
+  }
+
+  /** Contains all files except the server logs, and outlives {@link #close}. */
+  Path data() {
+    return directory.resolve("data");
+  }
+
+  Path backups() {
+    return data().resolve("backups");
+  }
+
+  /** Connects to each member in turn. */
+  Store connect() {
+    var port = tlsPorts.get(connections.getAndIncrement() % tlsPorts.size());
+    return Store.connect(port.endpoint(), Optional.of(tls));
+  }
+
+  /** Returns when the victim is a voter that serves again. */
+  void inject(Fault fault, MemberProcess victim, Duration outage)
+      throws IOException, InterruptedException {
+    makeLeader(
+        switch (fault) {
+          case KILL_LEADER, PAUSE_LEADER, RESTART_LEADER -> victim;
+          case KILL_FOLLOWER, PAUSE_FOLLOWER, LOSE_DISK -> members.getFirst();
+        });
+    checkAlive();
+    switch (fault) {
+      case KILL_LEADER, KILL_FOLLOWER -> victim.kill();
+      case PAUSE_LEADER, PAUSE_FOLLOWER -> victim.pause();
+      case RESTART_LEADER -> stop(victim);
+      case LOSE_DISK -> {
+        victim.kill();
+        new PosixDisk().deleteTree(victim.spec().dataDir());
+      }
+    }
+    Thread.sleep(outage);
+    if (fault == Fault.PAUSE_LEADER || fault == Fault.PAUSE_FOLLOWER) {
+      victim.resume();
+    } else {
+      victim.start();
+    }
+    victim.awaitServing();
+  }
+
+  private void makeLeader(MemberProcess target) {
+    await(target.spec().name() + " becomes the leader")
+        .atMost(Clusters.PATIENCE)
+        .ignoreException(StatusRuntimeException.class)
+        .until(
+            () -> {
+              members.stream()
+                  .filter(member -> !member.equals(target) && member.leads())
+                  .forEach(leader -> moveLeader(leader, target));
+              return target.leads();
+            });
+  }
+
+  private static void moveLeader(MemberProcess leader, MemberProcess target) {
+    try (var from = Store.connect(leader.endpoint());
+        var to = Store.connect(target.endpoint())) {
+      long id = to.status().getHeader().getMemberId();
+      var _ = from.maintenance().moveLeader(MoveLeaderRequest.newBuilder().setTargetID(id).build());
+    }
+  }
+
+  void checkAlive() {
+    for (MemberProcess member : members) {
+      assertThat(member.exitCode()).as(() -> "unexpected exit\n" + member.logTail()).isEmpty();
+    }
+  }
+
+  List<String> unexpectedErrors() {
+    return members.stream()
+        .flatMap(
+            member ->
+                member.lines().stream()
+                    .filter(ERROR.asPredicate().and(SLOW.asPredicate().negate()))
+                    .map(line -> member.spec().name() + ": " + line))
+        .toList();
+  }
+
+  /** Stops the members, and passes a new member that was restored from the backups to the check. */
+  void restore(Consumer<Store> check) {
+    checkAlive();
+    members.forEach(EnduranceCluster::stop);
+    run("snapshot", "verify", backups().toString());
+    try (var restored = ProcessCluster.prepare(program, 1, List.of())) {
+      MemberSpec spec = restored.member(0).spec();
+      run(
+          "snapshot",
+          "restore",
+          backups().toString(),
+          "--name=" + spec.name(),
+          "--data-dir=" + spec.dataDir(),
+          "--initial-cluster=" + spec.initialCluster(),
+          "--initial-cluster-token=" + spec.token(),
+          "--initial-advertise-peer-urls=" + spec.peerUrl());
+      restored.startAll();
+      try (var store = Store.connect(spec.endpoint())) {
+        check.accept(store);
+      }
+    }
+  }
+
+  /** Runs a command of the members' program, and returns its output. */
+  String run(String... arguments) {
+    var command = new ArrayList<>(program.java());
+    command.addAll(List.of(arguments));
+    try (var process =
+        new TestProcess(command, Map.of(), directory.resolve(arguments[0] + ".log"))) {
+      process.start();
+      await().atMost(Duration.ofMinutes(15)).until(() -> !process.isAlive());
+      assertThat(process.exitCode()).as(process::logTail).hasValue(0);
+      return process.logText();
+    }
+  }
+
+  private static void stop(MemberProcess member) {
+    member.stop();
+    assertThat(member.exitCode()).as(member::logTail).hasValue(SIGTERM_EXIT_CODE);
+  }
+
+  @Override
+  public void close() {
+    members.forEach(MemberProcess::close);
+    tlsPorts.forEach(ReservedPort::close);
+    layout.close();
+  }
+}
