@@ -150,7 +150,7 @@ arm64_tarball() {
   local native=$name-native-linux-x64/bin/keelson url=https://127.0.0.1:2379
   local keelson=$name-linux-arm64/bin/keelson options=("--endpoints=$url" --cacert=tls/ca.crt --{dial,command}-timeout=2m)
   "$native" certificates tls member=127.0.0.1 >/dev/null
-  container=$(docker run -d --platform linux/arm64 --network none -v "$PWD:/test" -w /test -e HEALTH_PORT=2381 \
+  container=$(docker run -d --network none -v "$PWD:/test" -w /test -e HEALTH_PORT=2381 \
     -v "$root/deploy/image/health:/usr/local/bin/health:ro" keelson-base:release-arm64 "$keelson" server \
     --{listen,advertise}-client-urls=$url --cert-file=tls/member.crt --key-file=tls/member.key --listen-metrics-urls=http://127.0.0.1:2381)
   await_health
