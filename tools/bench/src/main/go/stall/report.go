@@ -38,15 +38,18 @@ type report struct {
 	errors   io.Writer
 	notes    []string
 	exitCode int
+
+	totals     map[string]float64
+	incomplete bool // a fault was not measured, so the totals are too low
 }
 
 func newReport(errors io.Writer) *report {
-	return &report{rows: map[string][2][]figures{}, errors: errors}
+	return &report{rows: map[string][2][]figures{}, errors: errors, totals: map[string]float64{}}
 }
 
-func (r *report) add(store int, fault string, result outcome) {
+func (r *report) add(store int, f fault, result outcome) {
 	note := func(fails bool, text string) {
-		r.notes = append(r.notes, fmt.Sprintf("%s, %s: %s", storeNames[store], fault, text))
+		r.notes = append(r.notes, fmt.Sprintf("%s, %s: %s", storeNames[store], f.name, text))
 		if fails {
 			r.exitCode = 1
 		}
@@ -56,22 +59,43 @@ func (r *report) add(store int, fault string, result outcome) {
 	}
 	if result.invalid != nil {
 		note(true, fmt.Sprint("not measured: ", result.invalid))
+		r.incomplete = true
 		return
 	}
+	var all []figures
 	for _, p := range result.probes {
 		measured, errors := measure(p, result)
+		all = append(all, measured)
 		if measured[lostWrites] > 0 {
 			note(store == keelson, fmt.Sprintf("%s lost %.0f writes", p.name, measured[lostWrites]))
 		}
-		title := fault + "\t| " + p.name
+		title := f.name + "\t| " + p.name
 		row := r.rows[title]
 		row[store] = append(row[store], measured)
 		r.rows[title] = row
 		for text, starts := range errors {
-			fmt.Fprintf(r.errors, "%s, %s, %s: %d from %.1f s to %.1f s: %s\n", storeNames[store], fault, p.name,
+			fmt.Fprintf(r.errors, "%s, %s, %s: %d from %.1f s to %.1f s: %s\n", storeNames[store], f.name, p.name,
 				len(starts), slices.Min(starts).Seconds(), slices.Max(starts).Seconds(), text)
 		}
 	}
+	r.addTotals(f.family+" faults: ", all)
+}
+
+// addTotals adds up the rows of one fault, but takes the mean of their silences.
+func (r *report) addTotals(family string, rows []figures) {
+	var millis, timed float64
+	for _, row := range rows {
+		r.totals[titles[lostWrites]] += row[lostWrites]
+		for _, c := range []column{calls, failed, endedStreams, lostSessions} {
+			r.totals[family+titles[c]] += row[c]
+		}
+		if value, found := row[silence]; found {
+			millis, timed = millis+value, timed+1
+		}
+	}
+	r.totals[family+"silence, s"] += millis / timed / 1000
+	r.totals["needed an operator"] += rows[0][operator]
+	r.totals["cases"]++
 }
 
 // measure also returns the start times of the failures, by error text.

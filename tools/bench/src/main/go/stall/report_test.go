@@ -32,6 +32,22 @@ func TestSilenceLastsUntilTheEnd(t *testing.T) {
 	}
 }
 
+func TestTotals(t *testing.T) {
+	results, stuck, losing := newReport(io.Discard), tenSeconds(1, 2), tenSeconds(1)
+	stuck.probes, stuck.operator = append(stuck.probes, tenSeconds().probes[0], &probe{session: background}), errRefused
+	losing.probes[0].lost.Add(7)
+	results.add(etcd, fault{family: "disk"}, stuck)
+	results.add(etcd, fault{family: "disk"}, losing)
+	want := map[string]float64{"cases": 2, "lost writes": 7, "needed an operator": 1, "disk faults: calls": 30,
+		"disk faults: failed": 3, "disk faults: silence, s": 4, "disk faults: ended streams": 0, "disk faults: lost sessions": 0}
+	if !maps.Equal(results.totals, want) || results.incomplete {
+		t.Errorf("got %v, want %v", results.totals, want)
+	}
+	if results.add(etcd, fault{}, outcome{invalid: errRefused}); !results.incomplete {
+		t.Error("totals without one fault count as complete")
+	}
+}
+
 func TestVerdicts(t *testing.T) {
 	good, failing, losing, stuck := tenSeconds(), tenSeconds(1), tenSeconds(), tenSeconds()
 	losing.probes[0].lost.Add(1)
@@ -49,8 +65,8 @@ func TestVerdicts(t *testing.T) {
 	} {
 		results := newReport(io.Discard)
 		for _, round := range test.rounds {
-			results.add(etcd, "fault", good)
-			results.add(keelson, "fault", round)
+			results.add(etcd, fault{}, good)
+			results.add(keelson, fault{}, round)
 		}
 		var table strings.Builder
 		if code := results.print(&table); code != test.exitCode || strings.Contains(table.String(), "WORSE") != test.worse {

@@ -14,10 +14,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,6 +36,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 @Tag("safety")
 class CorruptionOracleTest {
+  /** With this file, failures after the damage are counted there instead of failing the test. */
+  private static final String TOTALS = System.getProperty("keelson.totals", "");
+
   @TempDir private static Path scratch;
 
   /** When the damage happens. */
@@ -49,8 +54,26 @@ class CorruptionOracleTest {
     POWER_LOSS
   }
 
+  private record Case(FileDamage damage, Moment moment, Random random) {
+    static Case of(long seed) {
+      var random = new Random(new SplittableRandom(seed).nextLong());
+      var damage = oneOf(List.of(FileDamage.values()), random);
+      return new Case(damage, oneOf(List.of(Moment.values()), random), random);
+    }
+
+    boolean runsOnEtcd() {
+      return damage != FileDamage.READ_ERROR && moment != Moment.POWER_LOSS;
+    }
+  }
+
+  /** A comparison gives both stores the same cases, counting up from the first seed. */
   static LongStream seeds() {
-    return Seeds.of(CorruptionOracleTest.class, 1, 20);
+    var seeds = Seeds.of(CorruptionOracleTest.class, 1, 20);
+    return TOTALS.isEmpty()
+        ? seeds
+        : LongStream.iterate(seeds.findFirst().orElseThrow(), seed -> seed + 1)
+            .filter(seed -> Case.of(seed).runsOnEtcd())
+            .limit(Long.getLong("keelson.cases", 1));
   }
 
   @BeforeAll
@@ -63,20 +86,39 @@ class CorruptionOracleTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void memberReturnsWithEveryWrite(long seed) {
-    var random = new Random(new SplittableRandom(seed).nextLong());
-    var damage = oneOf(List.of(FileDamage.values()), random);
-    var moment = oneOf(List.of(Moment.values()), random);
-    boolean needsLibrary = damage == FileDamage.READ_ERROR || moment == Moment.POWER_LOSS;
-    assumeTrue(!Programs.isEtcd() || !needsLibrary, "etcd bypasses the C library");
-    run(
-        moment,
-        random.nextBoolean(),
-        victim -> {
-          Path file = anyFile(victim, random);
-          System.out.printf("seed %d: %s of %s, %s%n", seed, damage, file, moment);
-          damage.apply(file, random);
-        });
+  void memberReturnsWithEveryWrite(long seed) throws IOException {
+    var test = Case.of(seed);
+    assumeTrue(!Programs.isEtcd() || test.runsOnEtcd(), "etcd bypasses the C library");
+    var applied = new AtomicReference<>("");
+    String failure = "";
+    try {
+      run(
+          test.moment,
+          test.random.nextBoolean(),
+          victim -> {
+            Path file = anyFile(victim, test.random);
+            test.damage.apply(file, test.random);
+            Path name = victim.spec().dataDir().relativize(file);
+            applied.set("seed %d: %s of %s, %s".formatted(seed, test.damage, name, test.moment));
+            System.out.println(applied);
+          });
+    } catch (AssertionError e) {
+      if (TOTALS.isEmpty() || "".equals(applied.get())) {
+        throw e;
+      }
+      failure = String.valueOf(e.getMessage());
+      System.out.println(failure);
+    }
+    if (!TOTALS.isEmpty()) {
+      String reason = failure.strip().lines().findFirst().orElse("recovered");
+      var lines =
+          List.of(
+              "1 cases",
+              (failure.isEmpty() ? 0 : 1) + " needed an operator",
+              (failure.contains("acknowledged puts lost") ? 1 : 0) + " lost writes",
+              "1 %s (%.100s)".formatted(applied, reason));
+      Files.write(Path.of(TOTALS), lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
   }
 
   @Test
