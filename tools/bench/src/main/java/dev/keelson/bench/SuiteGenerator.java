@@ -45,6 +45,7 @@ public final class SuiteGenerator implements Generator {
         report.servers().isEmpty() ? Double.NaN : ReportJson.mib(report.serverResidentBytes()),
         report.othersCpuShare(),
         report.errorCount(),
+        report.startedAt(),
         report.course(),
         ReportJson.of(report));
   }

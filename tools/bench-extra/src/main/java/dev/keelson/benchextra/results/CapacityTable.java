@@ -17,8 +17,21 @@ record CapacityTable(Figures figures) {
   /** Latency counts from the scheduled send time, so it also reveals a growing backlog. */
   private static final int MAX_P99_MILLIS = 1_000;
 
+  private static final String BUSIEST = "CPU of the busiest thread, cores";
+
+  /** The rest of the core is headroom for bursts. */
+  private static final double THREAD_LIMIT = 0.5;
+
   boolean isMeasured() {
-    return MEASURED_NODES.stream().allMatch(nodes -> Double.isFinite(median(nodes, "p99, ms")));
+    return has("p99, ms");
+  }
+
+  boolean hasEstimate() {
+    return has(BUSIEST);
+  }
+
+  private boolean has(String figure) {
+    return MEASURED_NODES.stream().allMatch(nodes -> Double.isFinite(median(nodes, figure)));
   }
 
   String text() {
@@ -29,39 +42,49 @@ record CapacityTable(Figures figures) {
             [simulated Kubernetes traffic](internals/benchmarking.md#capacity) with five pods
             per node. Add [headroom and space for history](operate/sizing.md).
 
-            | Nodes | Objects | Cores | Peak memory, MiB | Disk, MiB | p99, ms | Basis |
-            |--:|--:|--:|--:|--:|--:|---|
+            | Nodes | Objects | Cores | Busiest thread, cores | Peak memory, MiB | Disk, MiB \
+            | p99, ms | Basis |
+            |--:|--:|--:|--:|--:|--:|--:|---|
             """);
     int sustained = 0;
     for (int nodes : MEASURED_NODES) {
       double p99 = median(nodes, "p99, ms");
       boolean keptUp = p99 <= MAX_P99_MILLIS && spread(nodes, "failed, calls").max() == 0;
-      text.append(row(nodes, nodes, p99, keptUp ? "Measured" : "Measured, **overloaded**"));
+      text.append(row(nodes, keptUp ? "Measured" : "Measured, **overloaded**"));
       sustained = keptUp ? nodes : sustained;
     }
-    if (sustained > 0) {
-      text.append(row(2 * sustained, sustained, Double.NaN, "**Extrapolated**"));
-      text.append(
-          """
-
-          The extrapolation doubles the cores and disk of %s nodes.
-          It assumes one machine per member, and is untested. Treat its cores as a minimum, because
-          the measured members competed with the clients for the CPU.
-          """
-              .formatted(number(sustained)));
+    if (!hasEstimate()) {
+      return text
+          + "\nNot yet measured: the busiest thread, and the estimate that is based on it.\n";
     }
-    return text.toString();
+    return text + (sustained > 0 ? estimate(sustained) : "");
   }
 
-  private String row(int nodes, int measured, double p99, String basis) {
-    double scale = (double) nodes / measured;
+  private String estimate(int sustained) {
+    double nodes = Math.floor(sustained * THREAD_LIMIT / median(sustained, BUSIEST) / 1e3) * 1e3;
+    return """
+    | %s | %s | – | %s | – | – | – | **Estimate** |
+
+    The estimate is untested. It scales the load of %s nodes until the busiest thread of any
+    member uses half a core. It assumes one machine per member, with enough cores, disk
+    bandwidth and network bandwidth. The measured members competed with the clients for the CPU.
+    """
+        .formatted(
+            number(nodes),
+            number(nodes * OBJECTS_PER_NODE),
+            number(THREAD_LIMIT),
+            number(sustained));
+  }
+
+  private String row(int nodes, String basis) {
     return ResultsMarkdown.row(
         number(nodes),
         number(nodes * OBJECTS_PER_NODE),
-        number(scale * median(measured, "CPU of a member, cores")),
-        number(nodes == measured ? median(nodes, "peak memory of a member, MiB") : Double.NaN),
-        number(scale * median(measured, "disk space of a member, MiB")),
-        number(p99),
+        number(median(nodes, "CPU of a member, cores")),
+        number(median(nodes, BUSIEST)),
+        number(median(nodes, "peak memory of a member, MiB")),
+        number(median(nodes, "disk space of a member, MiB")),
+        number(median(nodes, "p99, ms")),
         basis);
   }
 

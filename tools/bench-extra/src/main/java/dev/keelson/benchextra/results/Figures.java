@@ -21,6 +21,10 @@ record Figures(List<Run> runs) {
     return runs.stream().filter(run -> run.step() == step && run.succeeded()).toList();
   }
 
+  List<Run> of(Step step, String store) {
+    return of(step).stream().filter(run -> run.store().equals(store)).toList();
+  }
+
   List<Run.Origin> origins() {
     return runs.stream().filter(Run::succeeded).map(Run::origin).distinct().toList();
   }
@@ -28,8 +32,7 @@ record Figures(List<Run> runs) {
   /** Each round counts once, however many samples it has. Not numbers with too few rounds. */
   Spread spread(Step step, String store, String title) {
     double[] rounds =
-        of(step).stream()
-            .filter(run -> run.store().equals(store))
+        of(step, store).stream()
             .mapToDouble(run -> run.value(title))
             .filter(Double::isFinite)
             .toArray();
@@ -40,19 +43,39 @@ record Figures(List<Run> runs) {
     return spread(metric.step, store, metric.title).median();
   }
 
-  /** Whether every store has the figure. */
+  /** Whether every store of its step has the figure. */
   boolean has(Metric metric) {
-    return STORES.stream().allMatch(store -> Double.isFinite(median(metric, store)));
+    return has(metric.step, metric.title);
+  }
+
+  boolean has(Step step, String title) {
+    return step.stores().stream()
+        .allMatch(store -> Double.isFinite(spread(step, store, title).median()));
+  }
+
+  /** The sum of all rounds, for events that a median would hide. */
+  long total(Step step, String store, String title) {
+    return of(step, store).stream().mapToLong(run -> Math.round(run.value(title))).sum();
   }
 
   /** Above 1 where the store is worse than etcd. */
   double handicap(Metric metric, String store) {
-    double ratio = median(metric, store) / median(metric, Subjects.ETCD);
+    double own = median(metric, store);
+    double etcd = median(metric, Subjects.ETCD);
+    double ratio = own == 0 && etcd == 0 ? 1 : own / etcd;
     return metric.higherIsBetter() ? 1 / ratio : ratio;
   }
 
   boolean etcdBeats(Metric metric, String store) {
     return handicap(metric, store) > MARGIN;
+  }
+
+  boolean isLoss(Metric metric) {
+    return has(metric) && STORES.stream().anyMatch(store -> etcdBeats(metric, store));
+  }
+
+  static String name(String store) {
+    return store.equals(Store.KEELSON) ? "Keelson JVM" : store;
   }
 
   /** The failed runs, each in a sentence. */
@@ -68,7 +91,7 @@ record Figures(List<Run> runs) {
 
   static String number(double value) {
     if (!Double.isFinite(value)) {
-      return "–";
+      return Double.isNaN(value) ? "–" : "∞";
     }
     String format = value == 0 || value >= 99.95 ? "%,.0f" : value >= 1.995 ? "%.1f" : "%.2f";
     return String.format(Locale.ROOT, format, value);

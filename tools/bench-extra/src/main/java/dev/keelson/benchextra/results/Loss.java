@@ -20,11 +20,7 @@ record Loss(String name, List<Metric> metrics, String cause, String workaround) 
         throw new IOException(file + ": expected LOSS | METRICS | CAUSE | WORKAROUND: " + line);
       }
       try {
-        var metrics =
-            Stream.of(fields[1].split(" ", -1))
-                .filter(name -> !name.equals("-"))
-                .map(Metric::valueOf)
-                .toList();
+        var metrics = Stream.of(fields[1].split(" ", -1)).map(Metric::valueOf).toList();
         losses.add(new Loss(fields[0], metrics, fields[2], fields[3]));
       } catch (IllegalArgumentException e) {
         throw new IOException(file + ": unknown metric in " + fields[1], e);

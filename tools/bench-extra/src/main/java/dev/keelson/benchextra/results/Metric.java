@@ -1,12 +1,14 @@
 package dev.keelson.benchextra.results;
 
 import static dev.keelson.benchextra.results.Step.FAILOVER;
+import static dev.keelson.benchextra.results.Step.FAULTS;
 import static dev.keelson.benchextra.results.Step.FLOOD;
 import static dev.keelson.benchextra.results.Step.LIGHT;
 import static dev.keelson.benchextra.results.Step.MAINTENANCE;
 import static dev.keelson.benchextra.results.Step.PEAK;
 import static dev.keelson.benchextra.results.Step.PRODUCTION;
 import static dev.keelson.benchextra.results.Step.STALLS;
+import static dev.keelson.benchextra.results.Step.TIMELINE;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -32,7 +34,7 @@ enum Metric {
   HUNG_FOLLOWER(STALLS, "Hung follower disk, failed calls", "hung follower disk: failed, calls"),
   HUNG_LEADER(STALLS, "Hung leader disk, failed calls", "hung leader disk: failed, calls"),
   PAUSED_ENDPOINT(STALLS, "`get` command, first endpoint paused, ms", "time of get, ms"),
-  PAUSED_FAILURES(STALLS, "The same, failed commands of 3", "failed of 3, gets"),
+  PAUSED_FAILURES(STALLS, "First endpoint paused, failed commands of 3", "failed of 3, gets"),
 
   FLOODED(FLOOD, "Light transactions, p99 ms", "txn p99 on three members with large ranges, ms"),
   FLOOD_ERRORS(FLOOD, "Failed light calls", "with large ranges, calls"),
@@ -43,6 +45,22 @@ enum Metric {
   LEADER_RESTART(FAILOVER, "Leader restart, ms", "stopped and started, ms"),
   FOLLOWER_RESTART(FAILOVER, "Follower restarts, ms", "one after the other, ms"),
   QUORUM_RESTART(FAILOVER, "Two members down for 3 s, ms", "killed for 3 s, ms"),
+
+  DISK_LOST(TIMELINE, "Leader loses its disk, slowest put, ms", "slowest put: disk lost, ms"),
+  COMPACTION_LATENCY(TIMELINE, "Compaction, slowest put, ms", "slowest put: compaction, ms"),
+
+  DISK_FAILURES(FAULTS, "Disk stalls, failed calls", "disk faults: failed"),
+  DISK_SILENCE(FAULTS, "Disk stalls, silence, s", "disk faults: silence, s"),
+  DISK_STREAMS(FAULTS, "Disk stalls, ended streams", "disk faults: ended streams"),
+  DISK_SESSIONS(FAULTS, "Disk stalls, lost sessions", "disk faults: lost sessions"),
+  NETWORK_FAILURES(FAULTS, "Partitions, failed calls", "network faults: failed"),
+  NETWORK_SILENCE(FAULTS, "Partitions, silence, s", "network faults: silence, s"),
+  NETWORK_STREAMS(FAULTS, "Partitions, ended streams", "network faults: ended streams"),
+  NETWORK_SESSIONS(FAULTS, "Partitions, lost sessions", "network faults: lost sessions"),
+  PROCESS_FAILURES(FAULTS, "Pauses and restarts, failed calls", "process faults: failed"),
+  PROCESS_SILENCE(FAULTS, "Pauses and restarts, silence, s", "process faults: silence, s"),
+  PROCESS_STREAMS(FAULTS, "Pauses and restarts, ended streams", "process faults: ended streams"),
+  PROCESS_SESSIONS(FAULTS, "Pauses and restarts, lost sessions", "process faults: lost sessions"),
 
   START(LIGHT, "Startup, CPU ms", "start three members, ms"),
   IDLE_CPU(LIGHT, "Idle, CPU ms/s", "idle members, ms per s"),
@@ -61,9 +79,11 @@ enum Metric {
   SAVE(MAINTENANCE, "Snapshot save, ms", ": save, ms"),
   RESTORE(MAINTENANCE, "Restore and start, ms", "restore to the first read, ms"),
   SMALL_DELETE(MAINTENANCE, "Delete 10,000 keys, ms", "delete of 10,000 keys, ms"),
-  SMALL_DELETE_MEMORY(MAINTENANCE, "The same, peak MiB", "of 10,000 keys: peak memory, MiB"),
+  SMALL_DELETE_MEMORY(
+      MAINTENANCE, "Delete 10,000 keys, peak MiB", "of 10,000 keys: peak memory, MiB"),
   DELETE(MAINTENANCE, "Delete 100,000 keys, ms", "delete of 100,000 keys, ms"),
-  DELETE_MEMORY(MAINTENANCE, "The same, peak MiB", "delete of 100,000 keys: peak memory, MiB");
+  DELETE_MEMORY(
+      MAINTENANCE, "Delete 100,000 keys, peak MiB", "delete of 100,000 keys: peak memory, MiB");
 
   final Step step;
   final String label;

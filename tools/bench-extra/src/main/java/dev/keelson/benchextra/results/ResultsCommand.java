@@ -114,6 +114,7 @@ public final class ResultsCommand implements Callable<Integer> {
 
   private void measure(RawData data, Shell shell, PrintWriter log)
       throws IOException, InterruptedException, SuiteException {
+    Oracles.requirePrograms(shell, steps);
     var origin = subjects.find(shell, SuiteSession.machine(MEMBERS), log);
     var origins = new ArrayList<>(new Figures(data.runs()).origins());
     origins.add(origin);
@@ -146,18 +147,22 @@ public final class ResultsCommand implements Callable<Integer> {
 
   private void measure(Step step, int round, SuiteSession suite, Recorder recorder)
       throws IOException {
-    var request =
-        step.request(
-            smoke,
-            "--etcdctl=" + subjects.etcd("etcdctl"),
-            "--etcdutl=" + subjects.etcd("etcdutl"),
-            "--stall-tool=" + root.resolve(STALL_TOOL));
-    for (var store : Store.order(subjects.stores(), round)) {
-      if (step.stores().contains(store.name())) {
-        Recorder.Work work =
-            found -> found.notes().addAll(suite.run(request, store, round, found::add));
-        recorder.record(step, round, store.name(), step.command(smoke), work);
-      }
+    String[] tools = {
+      "--etcdctl=" + subjects.etcd("etcdctl"),
+      "--etcdutl=" + subjects.etcd("etcdutl"),
+      "--stall-tool=" + root.resolve(STALL_TOOL)
+    };
+    var oracles = subjects.oracles(new Shell(root));
+    var stores = subjects.stores().stream().filter(store -> step.stores().contains(store.name()));
+    for (var store : Store.order(stores.toList(), round)) {
+      Recorder.Work work =
+          step.isOracle()
+              ? found -> oracles.measure(step, smoke, round, store.name(), found)
+              : found ->
+                  found
+                      .notes()
+                      .addAll(suite.run(step.request(smoke, tools), store, round, found::add));
+      recorder.record(step, round, store.name(), step.command(smoke), work);
     }
   }
 

@@ -4,10 +4,11 @@ import static dev.keelson.bench.report.Markup.plain;
 import static dev.keelson.bench.suite.Store.KEELSON;
 import static dev.keelson.bench.suite.Store.NATIVE;
 import static dev.keelson.benchextra.results.Figures.number;
-import static dev.keelson.benchextra.results.Subjects.ETCD;
 import static java.util.stream.Collectors.joining;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -16,13 +17,20 @@ import java.util.stream.Stream;
 record ResultsMarkdown(Figures figures, List<Loss> losses) {
   private static final double MAX_OTHER_LOAD = 0.1;
   private static final String NOT_MEASURED = "Not yet measured in three rounds.\n";
-  private static final String HEADER =
-      "| Measurement | etcd | Keelson native | Keelson JVM |\n|---|--:|--:|--:|\n";
 
-  private record Section(Step step, String heading, String method) {}
+  record Section(Step step, String heading, String method) {}
 
-  private static final List<Section> SECTIONS =
+  static final List<Section> SECTIONS =
       List.of(
+          new Section(
+              Step.TIMELINE,
+              "Latency through faults",
+              """
+              One client writes to three members without TLS, and tries the next member after an
+              error or 1 s. The plot shows the first round. A script replaces etcd's lost member.
+
+              ![The slowest put over time, for each store](results/timeline.svg)
+              """),
           new Section(
               Step.PRODUCTION,
               "Large objects with mutual TLS",
@@ -50,6 +58,16 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
               """
               Three members without TLS. A crash is timed from `kill -9` to the next acknowledged
               write. The other figures are the longest time without one.
+              """),
+          new Section(
+              Step.FAULTS,
+              "Fault comparison",
+              """
+              Five clients run through [the same faults](internals/benchmarking.md#faults) on both
+              stores. Figures are sums over the faults of a round. The silence of a fault is the
+              longest time without a response or an event, averaged over the kinds of calls and
+              watches.
+              Sums can hide [smaller losses](operate/slow-members.md#where-etcd-does-better).
               """),
           new Section(
               Step.LIGHT,
@@ -83,7 +101,12 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
     Each figure is the median of at least three rounds, with their range in parentheses.
     **Bold** marks where [etcd is more than 10%% better](#where-etcd-is-better).
     If ranges overlap, a difference may be noise.
-    %s%s
+    %s
+    ![Every median in the comparisons below, relative to etcd's](results/ratios.svg)
+    %s
+    ## Damage test
+
+    %s
     ## Capacity
 
     %s
@@ -95,9 +118,10 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
     %s\
     """
         .formatted(
-            provenance(),
+            provenance() + missing(),
             warnings(),
             SECTIONS.stream().map(this::section).collect(joining()),
+            figures.has(Step.DAMAGE, Oracles.CASES) ? damage() : NOT_MEASURED,
             capacity.isMeasured() ? capacity.text() : NOT_MEASURED,
             lossTable(),
             setup());
@@ -105,7 +129,7 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
 
   String headlines() {
     return "\n"
-        + HEADER
+        + header(Figures.STORES)
         + headline(Metric.UPDATE, "Update of 10 KiB with mutual TLS at full load, CPU ms")
         + headline(Metric.SLOW_FOLLOWER, "p99 latency with a slow follower disk, ms")
         + headline(Metric.CRASH, "Failover after a leader crash, ms")
@@ -121,28 +145,31 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
 
   private String headline(Metric metric, String label) {
     return figures.has(metric)
-        ? comparison(label, store -> number(figures.median(metric, store)))
+        ? comparison(label, Figures.STORES, store -> number(figures.median(metric, store)))
         : "";
   }
 
   private String provenance() {
     var origin = figures.origins().getLast();
-    var missing =
-        Stream.concat(
-                SECTIONS.stream()
-                    .filter(section -> !Metric.of(section.step).stream().allMatch(figures::has))
-                    .map(Section::heading),
-                new CapacityTable(figures).isMeasured()
-                    ? Stream.<String>empty()
-                    : Stream.of("Capacity"))
-            .map(heading -> Character.toLowerCase(heading.charAt(0)) + heading.substring(1))
-            .collect(joining("; "));
-    return "These figures compare Keelson at commit %s with etcd %s, measured on %.10s.%s"
-        .formatted(
-            origin.commit(),
-            origin.etcd(),
-            figures.runs().getLast().startedAt(),
-            missing.isEmpty() ? "" : "\n**Not yet measured:** " + missing + ".");
+    return "These figures compare Keelson at commit %s with etcd %s, measured on %.10s."
+        .formatted(origin.commit(), origin.etcd(), figures.runs().getLast().startedAt());
+  }
+
+  private String missing() {
+    var missing = new ArrayList<String>();
+    SECTIONS.stream()
+        .filter(section -> !Metric.of(section.step).stream().allMatch(figures::has))
+        .map(Section::heading)
+        .forEach(
+            heading ->
+                missing.add(Character.toLowerCase(heading.charAt(0)) + heading.substring(1)));
+    if (!figures.has(Step.DAMAGE, Oracles.CASES)) {
+      missing.add("damage test");
+    }
+    if (!new CapacityTable(figures).hasEstimate()) {
+      missing.add("capacity estimate");
+    }
+    return missing.isEmpty() ? "" : "\n**Not yet measured:** " + String.join("; ", missing) + ".";
   }
 
   private String warnings() {
@@ -181,9 +208,40 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
                     .count(),
                 metrics.size(),
                 metrics.stream().filter(one -> figures.etcdBeats(one, NATIVE)).count());
+    var stores = section.step.stores();
     var rows =
-        metrics.stream().map(metric -> comparison(metric.label, store -> cell(metric, store)));
-    return heading + conclusion + section.method + "\n" + HEADER + rows.collect(joining());
+        metrics.stream()
+            .map(metric -> comparison(metric.label, stores, store -> cell(metric, store)));
+    String table = header(stores) + rows.collect(joining());
+    if (section.step == Step.FAULTS) {
+      table += totals(Step.FAULTS, "Faults", "Lost writes and watch events in all rounds");
+    }
+    return heading + conclusion + section.method + "\n" + table;
+  }
+
+  private String damage() {
+    return """
+    The [damage test](internals/benchmarking.md#damage-test) corrupts, truncates or deletes one
+    file of one member under load. A case needs an operator unless all three members end healthy
+    and equal. Keelson scrubs its files every second here. etcd has no automatic repair, and its
+    optional corruption checks are off.
+
+    """
+        + header(Step.DAMAGE.stores())
+        + totals(Step.DAMAGE, "Cases", "Of these, a serving member lacked an acknowledged write");
+  }
+
+  private String totals(Step step, String cases, String lostWrites) {
+    return total(step, cases + " in all rounds", Oracles.CASES)
+        + total(step, "Of these, an operator was needed", Oracles.OPERATOR)
+        + total(step, lostWrites, Oracles.LOST_WRITES);
+  }
+
+  private String total(Step step, String label, String title) {
+    return comparison(
+        label,
+        step.stores(),
+        store -> String.format(Locale.ROOT, "%,d", figures.total(step, store, title)));
   }
 
   private String cell(Metric metric, String store) {
@@ -192,18 +250,21 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
         .formatted(number(spread.median()), number(spread.min()), number(spread.max()));
   }
 
-  /** A known loss stays on the page even if these runs did not measure it or did not show it. */
+  /** A known loss is listed only if these runs show it. */
   private String lossTable() {
     var text =
         new StringBuilder(
             """
-            Each factor is Keelson's worst figure of that kind relative to etcd's: above 1 is worse,
-            and a dash is not measured. The causes come from earlier profiles.
+            Each factor is Keelson's worst figure of that kind relative to etcd's. A dash means
+            that no loss was measured. The causes come from earlier profiles.
 
             | Loss | Native | JVM | Cause | Workaround |
             |---|--:|--:|---|---|
             """);
     for (var loss : losses) {
+      if (loss.metrics().stream().noneMatch(figures::isLoss)) {
+        continue;
+      }
       text.append(
           row(
               loss.name(),
@@ -214,9 +275,7 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
     }
     String unexplained =
         Stream.of(Metric.values())
-            .filter(figures::has)
-            .filter(
-                metric -> figures.etcdBeats(metric, NATIVE) || figures.etcdBeats(metric, KEELSON))
+            .filter(figures::isLoss)
             .filter(metric -> losses.stream().noneMatch(loss -> loss.metrics().contains(metric)))
             .map(metric -> metric.label)
             .collect(joining("; "));
@@ -225,7 +284,8 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
   }
 
   private String worst(Loss loss, String store) {
-    var metrics = loss.metrics().stream().filter(figures::has);
+    var metrics =
+        loss.metrics().stream().filter(one -> figures.has(one) && figures.etcdBeats(one, store));
     return number(
         metrics.mapToDouble(one -> figures.handicap(one, store)).max().orElse(Double.NaN));
   }
@@ -248,8 +308,16 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
             plain(origin.build().getOrDefault(KEELSON, "")));
   }
 
-  private static String comparison(String label, Function<String, String> cell) {
-    return row(label, cell.apply(ETCD), cell.apply(NATIVE), cell.apply(KEELSON));
+  private static String header(List<String> stores) {
+    return comparison("Measurement", stores, Figures::name)
+        + "|---|"
+        + "--:|".repeat(stores.size())
+        + "\n";
+  }
+
+  private static String comparison(
+      String label, List<String> stores, Function<String, String> cell) {
+    return row(label, stores.stream().map(cell).collect(joining(" | ")));
   }
 
   static String row(String... cells) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The loads of the suite that a round runs, in their order. */
+/** The parts of a round, in their order. {@link Oracles} runs those without loads of the suite. */
 enum Step {
   PRODUCTION("production", 1, ""),
   STALLS("stalls", 1, ""),
@@ -15,7 +15,10 @@ enum Step {
   LIGHT("light,get-command", 3, ""),
   PEAK("get,put", 3, "--warm"),
   MAINTENANCE("deletes,snapshots", 1, "--keys=100000"),
-  CAPACITY("capacity", 15, "");
+  CAPACITY("capacity", 15, ""),
+  TIMELINE("disruptions", 1, "--keys=100000"),
+  FAULTS("", 0, ""),
+  DAMAGE("", 0, "");
 
   private final String loads;
   private final int seconds;
@@ -27,9 +30,17 @@ enum Step {
     this.option = option;
   }
 
-  /** Capacity is measured only for the package that is recommended for production. */
+  /** The longest steps measure only the package that is recommended for production. */
   List<String> stores() {
-    return this == CAPACITY ? List.of(Store.NATIVE) : Figures.STORES;
+    return switch (this) {
+      case CAPACITY -> List.of(Store.NATIVE);
+      case FAULTS, DAMAGE -> List.of(Subjects.ETCD, Store.NATIVE);
+      default -> Figures.STORES;
+    };
+  }
+
+  boolean isOracle() {
+    return loads.isEmpty();
   }
 
   SuiteSession.Request request(boolean smoke, String... more) {
@@ -41,6 +52,9 @@ enum Step {
 
   /** The equivalent command, without paths. Rounds can be combined only if it is equal. */
   String command(boolean smoke) {
+    if (isOracle()) {
+      return Oracles.command(this, smoke);
+    }
     var request = request(smoke);
     return "./keelson bench suite --loads=%s --seconds=%d %s"
         .formatted(loads, request.seconds(), String.join(" ", request.options()))

@@ -63,6 +63,7 @@ final class Subjects {
             .orElseThrow(
                 () ->
                     new IOException("cannot find the native program; run ./dev package --native"));
+    nativeProgram = Optional.of(program.toAbsolutePath());
     String version = shell.output(quoted(program.toAbsolutePath().toString()) + " version");
     if (version.contains("(quick build)")) {
       throw new IOException("the native program is not optimized; build it without --quick");
@@ -126,6 +127,10 @@ final class Subjects {
   /** One of etcd's programs, as a shell command. */
   String etcd(String program) {
     return quoted(etcd.orElseThrow().toAbsolutePath().resolve(program).toString());
+  }
+
+  Oracles oracles(Shell shell) {
+    return new Oracles(shell, etcd(ETCD), quoted(nativeProgram.orElseThrow().toString()));
   }
 
   /** etcd is the first one, and Keelson on the JVM the last one. */

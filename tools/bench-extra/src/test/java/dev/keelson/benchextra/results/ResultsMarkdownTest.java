@@ -6,6 +6,7 @@ import static dev.keelson.benchextra.results.Subjects.ETCD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.keelson.bench.suite.Disruptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,11 +45,57 @@ class ResultsMarkdownTest {
     found.add(prefix + "failed, calls", failed);
     found.add(prefix + "p99, ms", p99);
     found.add(prefix + "CPU of a member, cores", cores);
+    found.add(prefix + "CPU of the busiest thread, cores", cores / 5);
     found.add(prefix + "peak memory of a member, MiB", 400);
     found.add(prefix + "disk space of a member, MiB", 300);
     for (int round = 1; round <= 3; round++) {
       runs.add(Runs.of(Step.CAPACITY, round, NATIVE, found, 0, ""));
     }
+  }
+
+  private void addDamage(String store, int... lostWrites) {
+    for (int i = 0; i < lostWrites.length; i++) {
+      runs.add(Runs.of(Step.DAMAGE, i + 1, store, Oracles.CASES, 12));
+      runs.getLast().found().add(Oracles.LOST_WRITES, lostWrites[i]);
+    }
+  }
+
+  @Test
+  void lostWriteInOneRoundIsShown() throws IOException {
+    compare(Metric.CRASH, 3, 2, 1);
+    addDamage(ETCD, 0, 0, 0);
+    assertThat(page()).contains("## Damage test\n\nNot yet measured");
+
+    addDamage(NATIVE, 0, 1, 0);
+
+    assertThat(page()).contains("| Cases in all rounds | 36 | 36 |", "write | 0 | 1 |");
+  }
+
+  @Test
+  void ratiosPutWinsOnTheRightAndZerosOnTheAxis() {
+    compare(Metric.HUNG_FOLLOWER, 9, 0, 18);
+    compare(Metric.HUNG_LEADER, 0, 0, 5);
+    compare(Metric.PUTS, 100, 200, 100);
+
+    assertThat(new Charts(new Figures(runs)).ratios().lines().filter(line -> line.contains("cx=")))
+        .map(line -> line.replaceAll(".*cx=\"(\\d+).*", "$1"))
+        .endsWith("725", "473", "515", "305", "557", "515");
+  }
+
+  @Test
+  void timelineShowsTheFirstRoundEvenIfItWasRepeatedLast() throws IOException {
+    compare(Metric.DISK_LOST, 3, 2, 1);
+    for (var run : runs) {
+      List.of(2, 0, 900).forEach(millis -> run.found().add(Disruptions.SLOWEST, millis));
+      run.found().add(Disruptions.BEGIN + "fault " + run.round(), 0);
+    }
+    runs.add(runs.removeFirst());
+
+    assertThat(page()).containsSubsequence("ratios.svg", "timeline.svg", "| Measurement");
+    assertThat(out.resolve("docs/results/timeline.svg"))
+        .content()
+        .contains("fault 1")
+        .doesNotContain("fault 2", "NaN");
   }
 
   @Test
@@ -57,15 +104,19 @@ class ResultsMarkdownTest {
 
     assertThat(page()).isEqualTo(Files.readString(Runs.ROOT.resolve("docs/results.md")));
     assertThat(out.resolve("README.md")).hasSameTextualContentAs(Runs.ROOT.resolve("README.md"));
+    String plot = "docs/results/ratios.svg";
+    assertThat(Files.readString(out.resolve(plot)))
+        .isEqualTo(Files.readString(Runs.ROOT.resolve(plot)));
   }
 
   @Test
-  void pageWithEveryLossAndWarningHasAtMost2000Words() throws IOException {
+  void pageWithEveryLossAndWarningHasAtMost2500Words() throws IOException {
     for (var metric : Metric.values()) {
       double worse = metric.higherIsBetter() ? 5 : 20;
       compare(metric, 10, worse, worse);
     }
     List.of("1,000", "5,000", "10,000").forEach(nodes -> addCapacity(nodes, 1, 10, 0));
+    Step.DAMAGE.stores().forEach(store -> addDamage(store, 0, 0, 0));
     for (var step : Step.values()) {
       var found = new Run.Found();
       found.notes().add("7 requests failed.");
@@ -74,7 +125,7 @@ class ResultsMarkdownTest {
 
     String page = page();
 
-    assertThat(page.strip().split("\\s+", -1).length).isLessThanOrEqualTo(2_000);
+    assertThat(page.strip().split("\\s+", -1).length).isLessThanOrEqualTo(2_500);
     assertThat(page)
         .containsSubsequence(
             "runs failed in `production`", "over 10% of the CPU", "requests failed")
@@ -108,27 +159,29 @@ class ResultsMarkdownTest {
   }
 
   @Test
-  void knownUnknownAndUnmeasuredLossesAreVisible() throws IOException {
+  void onlyMeasuredLossesAreListed() throws IOException {
+    compare(Metric.FLOOD_RATE, 10, 20, 11);
     compare(Metric.IDLE_MEMORY, 100, 105, 500);
     compare(Metric.PUTS, 200, 100, 400);
     compare(Metric.HUNG_LEADER, 0, 0, 5);
     compare(Metric.FLOOD_ERRORS, 0, 0, 0);
 
     assertThat(page())
-        .contains("| 105 (105–105) | **500** (500–500) |", "| Idle memory | 1.05 | 5.0 |")
-        .contains("| Bulk load | – | – |")
+        .contains("| 105 (105–105) | **500** (500–500) |", "| Idle memory | – | 5.0 |")
+        .doesNotContain("| Bulk load |", "| List floods |")
         .contains("without a known cause: Hung leader disk, failed calls; Puts/s.");
   }
 
   @Test
-  void capacityIsExtrapolatedFromTheLargestLoadThatWasSustained() throws IOException {
+  void capacityIsEstimatedFromTheLargestLoadThatWasSustained() throws IOException {
     compare(Metric.CRASH, 3, 2, 1);
     addCapacity("1,000", 0.2, 10, 0);
     addCapacity("5,000", 0.4, 10, 1);
     addCapacity("10,000", 0.5, 3_000, 0);
 
     assertThat(page())
-        .contains("| 10,000 | 70,000 | 0.50 | 400 | 300 | 3,000 | Measured, **overloaded** |")
-        .contains("| 2,000 | 14,000 | 0.40 | – | 600 | – | **Extrapolated** |");
+        .contains(
+            "| 10,000 | 70,000 | 0.50 | 0.10 | 400 | 300 | 3,000 | Measured, **overloaded** |")
+        .contains("| 12,000 | 84,000 | – | 0.50 | – | – | – | **Estimate** |");
   }
 }

@@ -1,7 +1,13 @@
 package dev.keelson.bench.suite;
 
 import java.io.File;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -20,13 +26,23 @@ record Capacity(ScenarioRun run, int seconds) {
   private void measure(int nodes) throws SuiteException {
     var members = run.newTlsMembers().startAll();
     String load = "kubernetes --timeout 60000 --nodes " + nodes;
-    var measured = run.load(load, members, Math.ceilDiv(seconds, 3), seconds);
+    var processes = members.processes();
+    var samples = new TreeMap<Instant, Map<Path, Long>>();
+    Measurement measured;
+    // Only the report says when the initial writes and the warm-up ended.
+    try (var sampler = Executors.newSingleThreadScheduledExecutor()) {
+      Runnable sample = () -> samples.put(Instant.now(), ThreadTimes.sample(processes));
+      var _ = sampler.scheduleAtFixedRate(sample, 0, seconds * 100L, TimeUnit.MILLISECONDS);
+      measured = run.load(load, members, Math.ceilDiv(seconds, 3), seconds);
+    }
+    var window = samples.subMap(measured.startedAt(), measured.startedAt().plusSeconds(seconds));
     long bytes =
         IntStream.range(0, 3).mapToLong(i -> bytes(members.layout().data(i).toFile())).sum();
     report(nodes, "rate", "ops/s", measured.opsPerSecond());
     report(nodes, "failed", "calls", (double) measured.errors());
     report(nodes, "p99", "ms", measured.p99Micros() / 1e3);
     report(nodes, "CPU of a member", "cores", measured.cpuMicros() * measured.opsPerSecond() / 3e6);
+    report(nodes, "CPU of the busiest thread", "cores", ThreadTimes.busiest(window));
     report(nodes, "peak memory of a member", "MiB", members.memoryMiB("VmHWM") / 3);
     report(nodes, "disk space of a member", "MiB", bytes / 3.0 / (1 << 20));
   }

@@ -5,7 +5,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
 
 /** The times of a process's live threads. Linux reports them in nanoseconds, not in ticks. */
 final class ThreadTimes {
@@ -33,6 +37,28 @@ final class ThreadTimes {
   /** How long a thread has had work, whether or not it got a core. */
   static long busyNanos(Path thread) {
     return nanos(thread, RUNNING) + nanos(thread, WAITING_FOR_A_CORE);
+  }
+
+  /** The CPU time of each thread so far, in nanoseconds. */
+  static Map<Path, Long> sample(List<ProcessHandle> processes) {
+    return processes.stream()
+        .flatMap(process -> threads(process).stream())
+        .collect(Collectors.toMap(thread -> thread, thread -> nanos(thread, RUNNING), Math::max));
+  }
+
+  /** The cores that the busiest thread used between the first and the last of these samples. */
+  static double busiest(SortedMap<Instant, Map<Path, Long>> samples) {
+    if (samples.size() < 2) {
+      return Double.NaN;
+    }
+    var first = samples.firstEntry().getValue();
+    double nanos =
+        samples.lastEntry().getValue().entrySet().stream()
+            .mapToDouble(
+                thread -> (double) (thread.getValue() - first.getOrDefault(thread.getKey(), 0L)))
+            .max()
+            .orElse(Double.NaN);
+    return nanos / (double) Duration.between(samples.firstKey(), samples.lastKey()).toNanos();
   }
 
   private static List<Path> threads(ProcessHandle process) {

@@ -14,7 +14,17 @@ final class Results {
     var latencies = Course.SHARES.stream().map(share -> 1_000 / (1 - share)).toList();
     var course = new Course(List.of(second, second), 12_000, latencies);
     return new Measurement(
-        opsPerSecond, 1_000, 3_000, 4_000, cpuMicros, 96, 0.02, 0, course, "{\"ops\":1}");
+        opsPerSecond,
+        1_000,
+        3_000,
+        4_000,
+        cpuMicros,
+        96,
+        0.02,
+        0,
+        Instant.EPOCH,
+        course,
+        "{\"ops\":1}");
   }
 
   /** Three rounds of puts: on etcd 8,000, on Keelson 20,000, and an outlier on each. */
