@@ -1,7 +1,9 @@
 package dev.keelson.nativeimage;
 
+import com.oracle.svm.core.annotate.Alias;
 import com.oracle.svm.core.annotate.Substitute;
 import com.oracle.svm.core.annotate.TargetClass;
+import java.lang.ref.Reference;
 import org.graalvm.word.UnsignedWord;
 import org.graalvm.word.WordFactory;
 
@@ -29,5 +31,20 @@ final class RuntimeSubstitutions {
     UnsignedWord getInitialHeapSize() {
       return WordFactory.unsigned(40L << 20);
     }
+  }
+
+  /** In Java 25.0.5, this method calls a new native one, which GraalVM up to 25.0.4 lacks. */
+  @TargetClass(Reference.class)
+  static final class References {
+    @Substitute
+    Object get() {
+      return ReferenceInternals.getReferent((Reference<?>) (Object) this);
+    }
+  }
+
+  @TargetClass(className = "com.oracle.svm.core.heap.ReferenceInternals")
+  static final class ReferenceInternals {
+    @Alias
+    static native Object getReferent(Reference<?> reference);
   }
 }
