@@ -12,7 +12,7 @@ commit_shards=(quick full-libraries full-processes console-and-compose)
 mapfile -t all_shards < <(
   printf '%s\n' "${commit_shards[@]}" extended-{core,server,clients,chaos,members,distribution}
   printf '%s\n' console-extended newest-etcd older-java libraries containers packages debian-12 debian-13 helm \
-    helm-restores helm-source native-{build,commands,members,deployments,helm,helm-restores}
+    helm-restores native-{build,commands,members,deployments,helm}
 )
 
 shard() {
@@ -63,17 +63,16 @@ shard() {
     packages) step 'packages on bare systems' installed_packages ;;
     debian-12) step 'README on a bare Debian 12, with all quick tests' "$scripts/source-test.sh" --all-tests bookworm ;;
     debian-13) step 'README on a bare Debian 13' "$scripts/source-test.sh" trixie ;;
-    helm) step 'Helm chart with real pods' with_docker "$scripts/kubeadm-test.sh" helm ;;
     helm-restores) step 'Helm chart: restores with real pods' with_docker "$scripts/kubeadm-test.sh" restores ;;
-    helm-source)
+    helm)
+      step 'Helm chart with real pods' with_docker "$scripts/kubeadm-test.sh" helm
       step 'Helm chart: image built from source' with_docker env IMAGE=source CASES=former_volumes "$scripts/kubeadm-test.sh" restores
       ;;
     native-build) step 'native package' require_native_program ;;
     native-commands) step 'native program: commands' native_tests features commands pods migration installers console ;;
     native-members) step 'native program: members' native_tests members memory damage backups chaos ;;
     native-deployments) step 'native program: deployments' with_native_image "$scripts/native-test.sh" kubernetes service image ;;
-    native-helm) step 'Helm chart with native pods' native_chart helm ;;
-    native-helm-restores) step 'Helm chart: restores with native pods' native_chart restores ;;
+    native-helm) step 'Helm chart with native pods' with_native_image "$scripts/kubeadm-test.sh" helm restores ;;
   esac
 }
 
@@ -250,5 +249,3 @@ native_tests() {
 }
 
 with_native_image() { require_native_program && with_docker env IMAGE=keelson:native "$@"; }
-
-native_chart() { with_native_image "$scripts/kubeadm-test.sh" "$1"; }

@@ -50,6 +50,7 @@ check_release() {
   [ -z "$pending" ] || fail "these shards have not passed on this product code: ${pending//$'\n'/ }
 Run .ci/run --all"
   [[ -s docs/results.md && $(<docs/results.md) != *'Not yet measured'* ]] || fail 'the results page is incomplete; run ./dev results'
+  ! grep -qiE 'not profiled|without a known cause' docs/results.md || fail 'the results page lists a loss without its cause'
 }
 
 # is_patched ARTIFACT VERSION REMEDY: records a warning if it is not.
