@@ -35,6 +35,8 @@ shard() {
       await_background
       ;;
     full-processes)
+      # With an empty build cache, the tutorial's command would time out.
+      step 'Go tutorial: build' env CGO_ENABLED=0 go build -C examples/first-client -o /dev/null .
       # One Maven would test these modules in turn, although the chaos scenarios mostly wait.
       start_in_background process_tests chaos-tests -Dtest.forks=1 -Dtest.compilers=1
       process_tests tools/system-tests
