@@ -185,7 +185,7 @@ manual() {
   local links page target
   tar -xf "$name-manual.tar.gz"
   [ -s "$name-manual/site/index.html" ] || fail 'the manual lacks its site'
-  links=$(grep -roP --include='*.md' '\]\(\K[^)#:]+(?=[)#])' "$name-manual") || fail 'the manual has no links'
+  links=$(grep -roP --include='*.md' '\]\(\K[^)#: ]+(?=[)#])' "$name-manual") || fail 'the manual has no links'
   while IFS=: read -r page target; do
     [ -e "${page%/*}/$target" ] || fail "$page links to $target, which is not in the archive"
   done <<<"$links"
