@@ -32,6 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Uses the features whose other tests run inside a JVM, because missing metadata fails only in the
@@ -379,5 +381,27 @@ done
                 .contains(
                     "the JVM option -XX:UseG1GC; ignored",
                     "the JVM option -javaagent:a.jar; ignored"));
+  }
+
+  /** Commands use the JDK's TLS, which changes even in patch releases. */
+  @ParameterizedTest
+  @ValueSource(strings = {"TLS1.2", "TLS1.3"})
+  void commandsConnectWithMutualTls(String version) {
+    try (var layout = ClusterLayout.of(1, List.of())) {
+      var member = layout.members().getFirst();
+      String script =
+          """
+          keelson certificates . m=127.0.0.1
+          keelson server --{listen,advertise}-client-urls=$AT --tls-max-version=%s \\
+            --{listen,initial-advertise}-peer-urls=%s --initial-cluster=default=%<s \\
+            --cert-file=m.crt --key-file=m.key --trusted-ca-file=ca.crt 2>member.log &
+          trap 'kill $!; wait' EXIT
+          retry grep -q 'elected leader' member.log
+          keelson put k v --cacert=ca.crt --cert=root.crt --key=root.key
+          """
+              .formatted(version, member.peerUrl());
+
+      assertThat(bash(List.of("https://" + member.endpoint()), script)).endsWith("OK\n");
+    }
   }
 }
