@@ -61,7 +61,7 @@ final class EnduranceClient implements AutoCloseable {
   }
 
   /** A delete has version 0, and also revision 0 if its response was lost. */
-  private record Write(KeyValue kv, long nanos) {}
+  private record Write(KeyValue kv, KeyValue previous, long nanos) {}
 
   private final Keys keys;
   private final Supplier<Store> connections;
@@ -198,7 +198,7 @@ final class EnduranceClient implements AutoCloseable {
       expect("a repeated put", written, found(response));
     }
     model.put(name, written);
-    undelivered.add(new Write(written, System.nanoTime()));
+    undelivered.add(new Write(written, old, System.nanoTime()));
   }
 
   private void delete(String name) {
@@ -210,8 +210,8 @@ final class EnduranceClient implements AutoCloseable {
       expect("a repeated delete", KeyValue.getDefaultInstance(), found(response));
     }
     names.remove(name);
+    undelivered.add(new Write(tombstone.build(), modelOf(name), System.nanoTime()));
     model.remove(name);
-    undelivered.add(new Write(tombstone.build(), System.nanoTime()));
   }
 
   /**
@@ -291,14 +291,19 @@ final class EnduranceClient implements AutoCloseable {
     String name = keys.name(kv);
     assertThat(kv.getModRevision()).as("order of events").isGreaterThanOrEqualTo(watchedRevision);
     if (event.getType() == Event.EventType.DELETE && mayHaveExpired(name)) {
+      expect("prev_kv of an expiry", modelOf(name), event.getPrevKv());
       earliestExpiry.remove(name);
       model.remove(name);
       totals.expired.increment();
     } else if (!abandoned.contains(name)) {
-      KeyValue expected =
-          undelivered.isEmpty() ? KeyValue.getDefaultInstance() : undelivered.remove().kv();
+      Write write = undelivered.poll();
+      if (write == null) {
+        throw mismatch("the watch", KeyValue.getDefaultInstance(), kv);
+      }
+      KeyValue expected = write.kv();
       boolean hasRevision = expected.getModRevision() != 0;
       expect("the watch", expected, hasRevision ? kv : kv.toBuilder().clearModRevision().build());
+      expect("prev_kv", write.previous(), event.getPrevKv());
     }
     watchedRevision = kv.getModRevision();
     totals.events.increment();
@@ -359,7 +364,7 @@ final class EnduranceClient implements AutoCloseable {
     return System.nanoTime() - nanos >= 0;
   }
 
-  private static void expect(String source, KeyValue expected, KeyValue actual) {
+  static void expect(String source, KeyValue expected, KeyValue actual) {
     if (!expected.equals(actual)) {
       throw mismatch(source, expected, actual);
     }

@@ -18,8 +18,9 @@ import dev.keelson.tls.CertificateDirectory;
 import dev.keelson.tls.TlsException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,11 +30,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
  * Three members with mutual TLS and continuous backups, and their faults. The first member is never
- * restarted, because a restart hides leaks. Only {@link #connect} is thread-safe.
+ * restarted, because a restart hides leaks. Only the suppliers of {@link #connector} are
+ * thread-safe.
  */
 final class EnduranceCluster implements AutoCloseable {
   enum Fault {
@@ -56,6 +59,10 @@ final class EnduranceCluster implements AutoCloseable {
   private static final Pattern SLOW =
       Pattern.compile("makes no progress|(WAL disk|apply loop) is stalled");
 
+  private static final Pattern RESTORABLE =
+      Pattern.compile("revisions \\d+ to (\\d+) can be restored");
+  private static final Pattern FULL_BACKUP = Pattern.compile("keelson-\\w+-(\\d+)-\\w+\\.db");
+
   // Unlike in other tests, a native member has its default heap.
   private final Program.Keelson program =
       Program.Keelson.nativeProgram()
@@ -66,17 +73,12 @@ final class EnduranceCluster implements AutoCloseable {
   private final List<ReservedPort> tlsPorts = new ArrayList<>();
   private final AtomicInteger connections = new AtomicInteger();
   private final Path directory;
-  private final SslContext tls;
+  private final CertificateDirectory certificates;
 
-  EnduranceCluster(Path directory, Duration backupInterval) throws IOException, TlsException {
+  EnduranceCluster(Path directory, Duration backupInterval, long quotaBytes)
+      throws IOException, TlsException {
     this.directory = directory;
-    var certificates = CertificateDirectory.open(data().resolve("tls"), Instant.now());
-    var client = certificates.client();
-    tls =
-        GrpcSslContexts.forClient()
-            .trustManager(certificates.authority().toFile())
-            .keyManager(client.certificate().toFile(), client.key().toFile())
-            .build();
+    certificates = CertificateDirectory.open(data().resolve("tls"), Instant.now());
     for (MemberSpec plain : layout.members()) {
       tlsPorts.add(ReservedPort.any());
       String peerUrl = plain.peerUrl().replace("http:", "https:");
@@ -90,6 +92,7 @@ final class EnduranceCluster implements AutoCloseable {
                       .formatted(plain.endpoint(), tlsPorts.getLast().endpoint()),
                   "--listen-peer-urls=" + peerUrl,
                   "--initial-advertise-peer-urls=" + peerUrl,
+                  "--quota-backend-bytes=" + quotaBytes,
                   "--backup-dir=" + backups(),
                   "--backup-interval=" + backupInterval.toSeconds() + "s",
                   "--backup-keep=2");
@@ -128,10 +131,18 @@ final class EnduranceCluster implements AutoCloseable {
     return data().resolve("backups");
   }
 
-  /** Connects to each member in turn. */
-  Store connect() {
-    var port = tlsPorts.get(connections.getAndIncrement() % tlsPorts.size());
-    return Store.connect(port.endpoint(), Optional.of(tls));
+  /** Connects to each member in turn, with a certificate for this name. */
+  Supplier<Store> connector(String name) throws IOException {
+    var client = certificates.client(name);
+    var tls =
+        GrpcSslContexts.forClient()
+            .trustManager(certificates.authority().toFile())
+            .keyManager(client.certificate().toFile(), client.key().toFile())
+            .build();
+    return () -> {
+      var port = tlsPorts.get(connections.getAndIncrement() % tlsPorts.size());
+      return Store.connect(port.endpoint(), Optional.of(tls));
+    };
   }
 
   /** Returns when the victim is a voter that serves again. */
@@ -199,21 +210,73 @@ final class EnduranceCluster implements AutoCloseable {
   }
 
   /** Stops the members, and passes a new member that was restored from the backups to the check. */
-  void restore(Consumer<Store> check) {
+  void stopAndRestore(Consumer<Store> check) {
     checkAlive();
     members.forEach(EnduranceCluster::stop);
     run("snapshot", "verify", backups().toString());
+    restore(backups(), List.of(), check);
+  }
+
+  /**
+   * Verifies the backups, and restores revision {@code to} from a full backup no newer than {@code
+   * from}, so that all changes between them are replayed.
+   */
+  void restoreAcross(long from, long to, Consumer<Store> check) throws IOException {
+    Path copy = data().resolve("checked-backups");
+    await("the backups reach revision " + to)
+        .atMost(Duration.ofMinutes(3))
+        .pollInSameThread()
+        .pollInterval(Duration.ofSeconds(2))
+        .ignoreException(NoSuchFileException.class)
+        .until(
+            () -> {
+              linkBackups(copy);
+              return RESTORABLE
+                  .matcher(run("snapshot", "verify", copy.toString()))
+                  .results()
+                  .anyMatch(span -> Long.parseLong(span.group(1)) >= to);
+            });
+    for (Path file : filesIn(copy)) {
+      var name = FULL_BACKUP.matcher(file.toFile().getName());
+      if (name.matches() && Long.parseLong(name.group(1)) > from) {
+        Files.delete(file);
+      }
+    }
+    restore(copy, List.of("--revision=" + to), check);
+  }
+
+  /** Hard links keep the files that the leader deletes during a check. */
+  private void linkBackups(Path copy) throws IOException {
+    for (Path file : filesIn(Files.createDirectories(copy))) {
+      Files.delete(file);
+    }
+    for (Path file : filesIn(backups())) {
+      Files.createLink(copy.resolve(file.getFileName()), file);
+    }
+  }
+
+  private static List<Path> filesIn(Path parent) throws IOException {
+    try (var files = Files.list(parent)) {
+      return files.toList();
+    }
+  }
+
+  private void restore(Path location, List<String> options, Consumer<Store> check) {
     try (var restored = ProcessCluster.prepare(program, 1, List.of())) {
       MemberSpec spec = restored.member(0).spec();
-      run(
-          "snapshot",
-          "restore",
-          backups().toString(),
-          "--name=" + spec.name(),
-          "--data-dir=" + spec.dataDir(),
-          "--initial-cluster=" + spec.initialCluster(),
-          "--initial-cluster-token=" + spec.token(),
-          "--initial-advertise-peer-urls=" + spec.peerUrl());
+      var command =
+          new ArrayList<>(
+              List.of(
+                  "snapshot",
+                  "restore",
+                  location.toString(),
+                  "--name=" + spec.name(),
+                  "--data-dir=" + spec.dataDir(),
+                  "--initial-cluster=" + spec.initialCluster(),
+                  "--initial-cluster-token=" + spec.token(),
+                  "--initial-advertise-peer-urls=" + spec.peerUrl()));
+      command.addAll(options);
+      run(command.toArray(String[]::new));
       restored.startAll();
       try (var store = Store.connect(spec.endpoint())) {
         check.accept(store);
@@ -227,10 +290,11 @@ final class EnduranceCluster implements AutoCloseable {
     command.addAll(List.of(arguments));
     try (var process =
         new TestProcess(command, Map.of(), directory.resolve(arguments[0] + ".log"))) {
+      int earlier = process.logText().length();
       process.start();
       await().atMost(Duration.ofMinutes(15)).until(() -> !process.isAlive());
       assertThat(process.exitCode()).as(process::logTail).hasValue(0);
-      return process.logText();
+      return process.logText().substring(earlier);
     }
   }
 

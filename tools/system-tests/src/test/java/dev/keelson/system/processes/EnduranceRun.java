@@ -2,6 +2,8 @@ package dev.keelson.system.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import dev.keelson.conformance.store.Keys;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.system.processes.EnduranceCluster.Fault;
@@ -46,6 +48,10 @@ class EnduranceRun {
   private static final Duration BACKUP_INTERVAL = scaled(240, 60);
   private static final Duration SAMPLE_INTERVAL = scaled(13, 3);
 
+  /** About twice the largest store, so that the journal, at 2% of the quota, fills early. */
+  private static final long QUOTA_BYTES =
+      Math.max(64 << 20, 10_000L * WRITES_PER_SECOND * (COMPACTION_INTERVAL.toSeconds() + 60));
+
   private final long seed = Seeds.one(EnduranceRun.class);
   private final Random random = new Random(seed);
   private final Path directory =
@@ -66,7 +72,7 @@ class EnduranceRun {
     report(
         "./dev endurance %d -Drate=%d -Dkeelson.seed=%d"
             .formatted(DURATION.toMinutes(), WRITES_PER_SECOND, seed));
-    try (var cluster = new EnduranceCluster(directory, BACKUP_INTERVAL)) {
+    try (var cluster = new EnduranceCluster(directory, BACKUP_INTERVAL, QUOTA_BYTES)) {
       cluster.run("version").lines().forEach(this::report);
       cluster.start();
       var samples =
@@ -103,7 +109,8 @@ class EnduranceRun {
         var client =
             new EnduranceClient(
                 "/registry/kind-" + i + "/",
-                cluster::connect,
+                // Long, distinct names fill the journal with 40 instead of 4 bytes per revision.
+                cluster.connector(i + "-client".repeat(18)),
                 i % 4 != 0,
                 EVENT_TTL,
                 random.nextLong(),
@@ -163,7 +170,7 @@ class EnduranceRun {
       if (hasElapsed(COMPACTION_INTERVAL.multipliedBy(compactions + 1))) {
         // Like Kubernetes, keeps one interval of history.
         compact(cluster, revision);
-        revision = clients.stream().mapToLong(EnduranceClient::watchedRevision).min().orElseThrow();
+        revision = watchedRevision();
         compactions++;
       }
       if (hasElapsed(FAULT_INTERVAL.multipliedBy(faults + 1))) {
@@ -176,15 +183,45 @@ class EnduranceRun {
         var victim = cluster.members().get(random.nextInt(fault == Fault.PAUSE_LEADER ? 0 : 1, 3));
         long seconds = random.nextLong(2, LONGEST_OUTAGE.toSeconds() + 1);
         report("%s %s for %d s".formatted(fault, victim.spec().name(), seconds));
+        long before = watchedRevision();
         cluster.inject(fault, victim, Duration.ofSeconds(seconds));
         report(
             "recovered; %s writes and %d unexpected errors so far"
                 .formatted(totals.writes, cluster.unexpectedErrors().size()));
+        checkBackups(cluster, before);
         faults++;
       }
       Thread.sleep(200);
     }
     report(faults + " faults, " + compactions + " compactions");
+  }
+
+  private long watchedRevision() {
+    return clients.stream().mapToLong(EnduranceClient::watchedRevision).min().orElseThrow();
+  }
+
+  /** Retention soon deletes the backups of a fault, so the final restore cannot check them. */
+  private void checkBackups(EnduranceCluster cluster, long beforeFault) throws IOException {
+    var request = new Keys(ByteString.copyFromUtf8("/registry/")).everything();
+    // Not the first member, whose memory is measured.
+    try (var store = Store.connect(cluster.endpoints().getLast())) {
+      var expected = Clusters.answered(() -> store.range(request));
+      long revision = expected.getHeader().getRevision();
+      cluster.restoreAcross(
+          beforeFault,
+          revision,
+          restored -> {
+            // Leases continue to expire in the restored member.
+            var actual = Clusters.answered(() -> restored.range(request.setRevision(revision)));
+            assertThat(actual.getKvsCount()).as("restored keys").isEqualTo(expected.getKvsCount());
+            for (int i = 0; i < expected.getKvsCount(); i++) {
+              EnduranceClient.expect("the restored member", expected.getKvs(i), actual.getKvs(i));
+            }
+          });
+      report(
+          "the backups restore all %d keys of revision %d"
+              .formatted(expected.getCount(), revision));
+    }
   }
 
   private static void compact(EnduranceCluster cluster, long revision) {
@@ -211,7 +248,7 @@ class EnduranceRun {
     }
     StoreCheck.hashesAgree(cluster.endpoints());
     report("all members match the model, and have equal hashes");
-    cluster.restore(check);
+    cluster.stopAndRestore(check);
     report("the restored backup matches the model at revision " + revisions.iterator().next());
   }
 

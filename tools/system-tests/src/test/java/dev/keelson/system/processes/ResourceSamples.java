@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 
 /**
  * Samples the resources of members, and checks that they level off. The first third of a run fills
- * the caches, the WAL and the backup retention. The mean of the last third may exceed that of the
- * middle third by a tolerance plus the resource's allowance. Means are compared because flushes,
- * compactions and garbage collections make single samples vary widely. Not thread-safe.
+ * the caches, the WAL, the journal and the backup retention. The mean of the last third may exceed
+ * that of the middle third by a tolerance plus the resource's allowance. Means are compared because
+ * flushes, compactions and garbage collections make single samples vary widely. Not thread-safe.
  */
 final class ResourceSamples {
   private static final double TOLERANCE = 1.05;
@@ -46,8 +46,8 @@ final class ResourceSamples {
      * allowance is the size of the watch hub's recent changes, which come and go.
      */
     MEMORY_MIB(32),
-    /** The journal grows by up to 20 MiB in 40 minutes, and the WAL in steps of 64 MiB. */
-    DISK_MIB(48),
+    /** The WAL varies in steps of 64 MiB, but a mean spans about 15 of its files. */
+    DISK_MIB(16),
     DESCRIPTORS(8),
     THREADS(3),
     // These help to explain a growth of the memory, and are not checked.
