@@ -49,6 +49,8 @@ check_release() {
   pending=$(.ci/run --pending)
   [ -z "$pending" ] || fail "these shards have not passed on this product code: ${pending//$'\n'/ }
 Run .ci/run --all"
+  ! grep -qs 'Keelson lost writes or needed an operator' docs/results.md ||
+    fail 'the results page reports that Keelson lost writes or needed an operator; fix the cause and measure again'
   [[ -s docs/results.md && $(<docs/results.md) != *'Not yet measured'* ]] || fail 'the results page is incomplete; run ./dev results'
   ! grep -qiE 'not profiled|without a known cause' docs/results.md || fail 'the results page lists a loss without its cause'
 }

@@ -28,6 +28,7 @@ var storeNames = [2]string{"etcd", "Keelson"}
 type options struct {
 	programs                          [2]string
 	clients, python, tonic, directory string
+	totals                            string
 	tls                               bool
 	long, interval, warmup, timeout   time.Duration
 }
@@ -51,7 +52,7 @@ func compare(arguments []string) int {
 	sample := flags.Bool("sample", false, "run only one disk fault, one network fault and one process fault")
 	seed := flags.Uint64("seed", 1, "seed of the first round")
 	rounds := flags.Int("rounds", 3, "number of rounds")
-	totals := flags.String("totals", "", "file that receives the totals of all stores and rounds, for ./dev results")
+	flags.StringVar(&o.totals, "totals", "", "file that receives the totals of all stores and rounds, for ./dev results")
 	list := flags.Bool("list", false, "print the schedule of the first round and exit")
 	check("parse the flags", flags.Parse(arguments))
 	selection, err := regexp.Compile(*pattern)
@@ -88,13 +89,6 @@ func compare(arguments []string) int {
 			}
 		}
 	}
-	if *totals != "" && !results.incomplete {
-		var lines []byte
-		for title, value := range results.totals {
-			lines = fmt.Appendf(lines, "%f %s\n", value, title)
-		}
-		check("write the totals", os.WriteFile(*totals, lines, 0o600))
-	}
 	return results.print(os.Stdout)
 }
 
@@ -129,6 +123,9 @@ func runSchedule(o *options, store int, faults []fault, results *report) []fault
 		log.Printf("%s: %s at %s, %.0f s with setup and recovery", storeNames[store], f.name,
 			result.began.Format("15:04:05.000"), time.Since(began).Seconds())
 		results.add(store, f, result)
+		if o.totals != "" {
+			results.writeTotals(o.totals) // After each fault, because a later one can abort the run.
+		}
 		if result.operator != nil || result.invalid != nil {
 			return faults[i+1:]
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -12,6 +13,8 @@ import (
 
 // Calls that start later than this into a fault are also counted separately.
 const grace = 5 * time.Second
+
+const neededOperator = "needed an operator"
 
 type column int
 
@@ -39,12 +42,11 @@ type report struct {
 	notes    []string
 	exitCode int
 
-	totals     map[string]float64
-	incomplete bool // a fault was not measured, so the totals are too low
+	totals map[string]float64
 }
 
 func newReport(errors io.Writer) *report {
-	return &report{rows: map[string][2][]figures{}, errors: errors, totals: map[string]float64{}}
+	return &report{rows: map[string][2][]figures{}, errors: errors, totals: map[string]float64{neededOperator: 0}}
 }
 
 func (r *report) add(store int, f fault, result outcome) {
@@ -56,11 +58,10 @@ func (r *report) add(store int, f fault, result outcome) {
 	}
 	if result.operator != nil {
 		note(store == keelson, fmt.Sprint("needs an operator: ", result.operator))
+		r.totals[neededOperator]++
 	}
 	if result.invalid != nil {
 		note(true, fmt.Sprint("not measured: ", result.invalid))
-		r.incomplete = true
-		return
 	}
 	var all []figures
 	for _, p := range result.probes {
@@ -68,6 +69,10 @@ func (r *report) add(store int, f fault, result outcome) {
 		all = append(all, measured)
 		if measured[lostWrites] > 0 {
 			note(store == keelson, fmt.Sprintf("%s lost %.0f writes", p.name, measured[lostWrites]))
+		}
+		r.totals[titles[lostWrites]] += measured[lostWrites]
+		if result.invalid != nil {
+			continue // A loss counts even if the fault had no effect, but the other figures do not.
 		}
 		title := f.name + "\t| " + p.name
 		row := r.rows[title]
@@ -78,14 +83,23 @@ func (r *report) add(store int, f fault, result outcome) {
 				len(starts), slices.Min(starts).Seconds(), slices.Max(starts).Seconds(), text)
 		}
 	}
-	r.addTotals(f.family+" faults: ", all)
+	if result.invalid == nil {
+		r.addTotals(f.family+" faults: ", all)
+	}
+}
+
+func (r *report) writeTotals(file string) {
+	var lines []byte
+	for title, value := range r.totals {
+		lines = fmt.Appendf(lines, "%f %s\n", value, title)
+	}
+	check("write the totals", os.WriteFile(file, lines, 0o600))
 }
 
 // addTotals adds up the rows of one fault, but takes the mean of their silences.
 func (r *report) addTotals(family string, rows []figures) {
 	var millis, timed float64
 	for _, row := range rows {
-		r.totals[titles[lostWrites]] += row[lostWrites]
 		for _, c := range []column{calls, failed, endedStreams, lostSessions} {
 			r.totals[family+titles[c]] += row[c]
 		}
@@ -94,7 +108,6 @@ func (r *report) addTotals(family string, rows []figures) {
 		}
 	}
 	r.totals[family+"silence, s"] += millis / timed / 1000
-	r.totals["needed an operator"] += rows[0][operator]
 	r.totals["cases"]++
 }
 

@@ -40,11 +40,19 @@ func TestTotals(t *testing.T) {
 	results.add(etcd, fault{family: "disk"}, losing)
 	want := map[string]float64{"cases": 2, "lost writes": 7, "needed an operator": 1, "disk faults: calls": 30,
 		"disk faults: failed": 3, "disk faults: silence, s": 4, "disk faults: ended streams": 0, "disk faults: lost sessions": 0}
-	if !maps.Equal(results.totals, want) || results.incomplete {
+	if !maps.Equal(results.totals, want) {
 		t.Errorf("got %v, want %v", results.totals, want)
 	}
-	if results.add(etcd, fault{}, outcome{invalid: errRefused}); !results.incomplete {
-		t.Error("totals without one fault count as complete")
+}
+
+func TestUnmeasuredFaultKeepsItsLosses(t *testing.T) {
+	results, losing := newReport(io.Discard), tenSeconds()
+	losing.probes[0].lost.Add(7)
+	losing.invalid = errRefused
+	results.add(keelson, fault{}, losing)
+	results.add(keelson, fault{}, outcome{invalid: errRefused, operator: errRefused})
+	if want := (map[string]float64{"lost writes": 7, "needed an operator": 1}); !maps.Equal(results.totals, want) {
+		t.Errorf("got %v, want %v", results.totals, want)
 	}
 }
 

@@ -98,11 +98,22 @@ class ReleaseGateTest {
     assertThat(run("! deploy/release.sh")).contains("failed to prepare machine");
     assertThat(clone.resolve("target/release")).doesNotExist();
 
-    run("echo 'Not yet measured' >docs/results.md");
-    change("docs/results.md");
-    assertThat(run("! deploy/release.sh")).contains("the results page is incomplete");
+    assertThat(releaseWithResults("Not yet measured")).contains("the results page is incomplete");
+    assertThat(releaseWithResults("Native: not profiled")).contains("a loss without its cause");
+    assertThat(releaseWithResults("Losses without a known cause"))
+        .contains("a loss without its cause");
+    assertThat(
+            releaseWithResults(
+                "**Warning:** Keelson lost writes or needed an operator in `damage`."))
+        .contains("reports that Keelson lost writes");
 
     assertThat(run("touch edited && ! deploy/release.sh")).contains("commit or remove", "edited");
+  }
+
+  private String releaseWithResults(String page) throws IOException, InterruptedException {
+    Files.writeString(clone.resolve("docs/results.md"), page + "\n");
+    change("docs/results.md");
+    return run("! deploy/release.sh");
   }
 
   private static String pick(Random random, List<String> choices) {

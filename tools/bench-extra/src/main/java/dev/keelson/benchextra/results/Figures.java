@@ -5,6 +5,7 @@ import dev.keelson.bench.suite.Store;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
 /** The figures of all recorded runs. A figure exists only if enough rounds have measured it. */
 record Figures(List<Run> runs) {
@@ -12,6 +13,9 @@ record Figures(List<Run> runs) {
 
   /** A store counts as better only if the other one's figure is worse by this factor. */
   static final double MARGIN = 1.1;
+
+  /** deploy/release.sh rejects a page with this text. */
+  static final String UNSAFE = "Keelson lost writes or needed an operator";
 
   /** The columns of the page, in their order. */
   static final List<String> STORES = List.of(Subjects.ETCD, Store.NATIVE, Store.KEELSON);
@@ -53,9 +57,13 @@ record Figures(List<Run> runs) {
         .allMatch(store -> Double.isFinite(spread(step, store, title).median()));
   }
 
-  /** The sum of all rounds, for events that a median would hide. */
+  /** The sum of all rounds and unsafe attempts, for events that a median would hide. */
   long total(Step step, String store, String title) {
-    return of(step, store).stream().mapToLong(run -> Math.round(run.value(title))).sum();
+    return runs.stream()
+        .filter(run -> run.step() == step && run.store().equals(store))
+        .filter(run -> run.succeeded() || run.isUnsafe())
+        .mapToLong(run -> Math.round(run.value(title)))
+        .sum();
   }
 
   /** Above 1 where the store is worse than etcd. */
@@ -78,15 +86,20 @@ record Figures(List<Run> runs) {
     return store.equals(Store.KEELSON) ? "Keelson JVM" : store;
   }
 
-  /** The failed runs, each in a sentence. */
+  /** The failed and the unsafe runs, each in a sentence. */
   List<String> problems() {
-    return runs.stream()
-        .filter(run -> !run.succeeded())
-        .map(
-            run ->
-                "Round %d of %s failed on %s: %s"
-                    .formatted(run.round(), run.step(), run.store(), run.failure()))
-        .toList();
+    var failed =
+        runs.stream()
+            .filter(run -> !run.succeeded())
+            .map(
+                run ->
+                    "Round %d of %s failed on %s: %s"
+                        .formatted(run.round(), run.step(), run.store(), run.failure()));
+    var unsafe =
+        runs.stream()
+            .filter(Run::isUnsafe)
+            .map(run -> "%s in round %d of %s".formatted(UNSAFE, run.round(), run.step()));
+    return Stream.concat(failed, unsafe).toList();
   }
 
   static String number(double value) {

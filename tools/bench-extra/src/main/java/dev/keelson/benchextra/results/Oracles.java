@@ -42,18 +42,22 @@ record Oracles(Shell shell, String etcd, String keelson) {
     }
   }
 
+  /** Adds the totals even if the tool fails, because they may include lost writes. */
   void measure(Step step, boolean smoke, int round, String store, Run.Found found)
       throws IOException, InterruptedException {
     boolean isEtcd = store.equals(Subjects.ETCD);
     Path logs = Files.createDirectories(shell.root().resolve(".keelson/results"));
-    Path log = logs.resolve("%s-%d-%s.log".formatted(step, round, isEtcd ? "etcd" : "native"));
+    String name = "%s-%d-%s-".formatted(step, round, isEtcd ? "etcd" : "native");
+    Path log = logs.resolve(name + "1.log");
+    for (int attempt = 2; Files.exists(log); attempt++) {
+      log = logs.resolve(name + attempt + ".log");
+    }
     Path totals = Path.of(log + ".totals");
     Files.deleteIfExists(totals);
     String file = quoted(totals.toString());
-    // A lost write fails ./dev faults, but it is a result, which a retry must not replace.
     String command =
         step == Step.FAULTS
-            ? "%s --dir=/var/tmp --seed=%d --etcd=%s --keelson=%s --totals=%s || test -s %5$s"
+            ? "%s --dir=/var/tmp --seed=%d --etcd=%s --keelson=%s --totals=%s"
                 .formatted(
                     command(step, smoke), round, isEtcd ? etcd : "", isEtcd ? "" : keelson, file)
             : "NATIVE_PROGRAM=%s %s -Dkeelson.seed=%d -Dkeelson.totals=%s%s"
@@ -66,8 +70,16 @@ record Oracles(Shell shell, String etcd, String keelson) {
     try {
       shell.output("(%s) >%s 2>&1".formatted(command, quoted(log.toString())));
     } catch (IOException e) {
-      throw new IOException("not every case was measured; see " + shell.root().relativize(log), e);
+      if (Files.exists(totals)) {
+        read(totals, found);
+      }
+      throw new IOException(
+          "a case failed or was not measured; see " + shell.root().relativize(log), e);
     }
+    read(totals, found);
+  }
+
+  private static void read(Path totals, Run.Found found) throws IOException {
     var sums = new TreeMap<String, Double>();
     for (String line : Files.readAllLines(totals)) {
       String[] fields = line.split(" ", 2);

@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 record RawData(Path file) {
   private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
-  /** The last attempt of each run. A line that an interruption has cut short is ignored. */
+  /**
+   * The last attempt of each run, and all unsafe attempts. A line that an interruption has cut
+   * short is ignored.
+   */
   List<Run> runs() throws IOException {
     var runs = new ArrayList<Run>();
     var lines = text().lines().toList();
@@ -28,7 +31,8 @@ record RawData(Path file) {
       String line = lines.get(i);
       try {
         Run run = complete(GSON.fromJson(line, Run.class));
-        runs.removeIf(earlier -> earlier.is(run.step(), run.round(), run.store()));
+        runs.removeIf(
+            earlier -> earlier.is(run.step(), run.round(), run.store()) && !earlier.isUnsafe());
         runs.add(run);
       } catch (RuntimeException e) {
         // Gson has no common exception for bad syntax, a missing field and a wrong type.

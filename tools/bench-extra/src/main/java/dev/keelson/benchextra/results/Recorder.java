@@ -48,7 +48,9 @@ record Recorder(RawData data, Run.Origin origin, PrintWriter log, BooleanSupplie
     } catch (Exception e) {
       failure =
           e instanceof RuntimeException || e.getMessage() == null ? e.toString() : e.getMessage();
-      found = new Run.Found();
+      if (!step.isOracle()) {
+        found = new Run.Found();
+      }
     }
     if (stopping.getAsBoolean()) {
       throw new IOException("interrupted; run the same command to resume");

@@ -66,7 +66,7 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
               Five clients run through [the same faults](internals/benchmarking.md#faults) on both
               stores. Figures are sums over the faults of a round. The silence of a fault is the
               longest time without a response or an event, averaged over the kinds of calls and
-              watches.
+              watches. Lost writes and sessions are not counted for a fault that needed an operator.
               Sums can hide [smaller losses](operate/slow-members.md#where-etcd-does-better).
               """),
           new Section(
@@ -173,7 +173,8 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
   }
 
   private String warnings() {
-    return warning("runs failed", run -> !run.succeeded())
+    return warning(Figures.UNSAFE, Run::isUnsafe)
+        + warning("runs failed", run -> !run.succeeded())
         + warning(
             "other processes used over 10% of the CPU", run -> run.otherLoad() > MAX_OTHER_LOAD)
         + warning("requests failed", run -> hasNote(run, false))
@@ -222,7 +223,8 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
   private String damage() {
     return """
     The [damage test](internals/benchmarking.md#damage-test) corrupts, truncates or deletes one
-    file of one member under load. A case needs an operator unless all three members end healthy
+    file of one member under load. In about 40% of the cases, other members are also killed.
+    A case needs an operator unless all three members end healthy
     and equal. Keelson scrubs its files every second here. etcd has no automatic repair, and its
     optional corruption checks are off.
 

@@ -11,7 +11,7 @@ import java.util.Map;
  *
  * @param command that measures the same alone, with the sizes
  * @param otherLoad the share of the machine's CPU time that other processes used, 0 to 1
- * @param failure why there are no figures; empty if the run succeeded
+ * @param failure why the figures are missing or incomplete; empty if the run succeeded
  */
 record Run(
     Step step,
@@ -50,6 +50,13 @@ record Run(
 
   boolean succeeded() {
     return failure.isEmpty();
+  }
+
+  /** Whether Keelson lost a write or needed an operator, even if the run is incomplete. */
+  boolean isUnsafe() {
+    return step.isOracle()
+        && !store.equals(Subjects.ETCD)
+        && (value(Oracles.LOST_WRITES) > 0 || value(Oracles.OPERATOR) > 0);
   }
 
   /** The median of the figure whose title ends in this way; not a number if there is none. */

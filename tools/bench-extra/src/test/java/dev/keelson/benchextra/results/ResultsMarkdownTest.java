@@ -63,12 +63,16 @@ class ResultsMarkdownTest {
   @Test
   void lostWriteInOneRoundIsShown() throws IOException {
     compare(Metric.CRASH, 3, 2, 1);
-    addDamage(ETCD, 0, 0, 0);
-    assertThat(page()).contains("## Damage test\n\nNot yet measured");
+    addDamage(ETCD, 0, 0, 2);
+    assertThat(page()).contains("## Damage test\n\nNot yet measured").doesNotContain("Warning");
 
     addDamage(NATIVE, 0, 1, 0);
 
-    assertThat(page()).contains("| Cases in all rounds | 36 | 36 |", "write | 0 | 1 |");
+    assertThat(page())
+        .contains("| Cases in all rounds | 36 | 36 |", "write | 2 | 1 |")
+        .contains("**Warning:** Keelson lost writes or needed an operator in `damage`.");
+    assertThat(new Figures(runs).problems())
+        .containsExactly("Keelson lost writes or needed an operator in round 2 of damage");
   }
 
   @Test
