@@ -147,17 +147,18 @@ platforms() {
 
 # Loads each library that depends on the processor, and reads the snapshot on x86-64.
 arm64_tarball() {
-  local native=$name-native-linux-x64/bin/keelson url=https://127.0.0.1:2379
-  local keelson=$name-linux-arm64/bin/keelson options=("--endpoints=$url" --cacert=tls/ca.crt --{dial,command}-timeout=2m)
+  local native=$name-native-linux-x64/bin/keelson url=https://127.0.0.1:2378
+  local keelson=$name-linux-arm64/bin/keelson options=('--dial-timeout=2m' '--command-timeout=2m')
   "$native" certificates tls member=127.0.0.1 >/dev/null
-  container=$(docker run -d --network none -v "$PWD:/test" -w /test -e HEALTH_PORT=2381 \
+  container=$(docker run -d --network none -v "$PWD:/test" -w /test \
     -v "$root/deploy/image/health:/usr/local/bin/health:ro" keelson-base:release-arm64 "$keelson" server \
-    --{listen,advertise}-client-urls=$url --cert-file=tls/member.crt --key-file=tls/member.key --listen-metrics-urls=http://127.0.0.1:2381)
+    --{listen,advertise}-client-urls=$url,http://127.0.0.1:2379 --cert-file=tls/member.crt --key-file=tls/member.key)
   await_health
-  docker exec "$container" "$keelson" put greeting hello "${options[@]}"
+  docker exec "$container" "$keelson" put greeting hello "${options[@]}" --endpoints=$url --cacert=tls/ca.crt
   docker restart -t 0 "$container" >/dev/null
   await_health
   docker exec "$container" "$keelson" defrag "${options[@]}"
+  # Without TLS: under QEMU, a handshake at this command's low priority can exceed the member's timeout.
   docker exec "$container" "$keelson" snapshot save arm64.db "${options[@]}"
   [ "$(docker exec "$container" cat /proc/1/maps | grep -oE 'lib(rocksdbjni|netty_tcnative|netty_transport)' | sort -u | wc -l)" = 3 ] ||
     fail 'the ARM64 member has not loaded all native libraries'
