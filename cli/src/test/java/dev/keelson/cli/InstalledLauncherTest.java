@@ -160,4 +160,29 @@ class InstalledLauncherTest {
       return keelson.lines();
     }
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KEELSON_JAVA_OPTS, server, G1",
+    "KEELSON_JAVA_OPTS, bench, G1",
+    "JAVA_TOOL_OPTIONS, server, G1",
+    "JAVA_TOOL_OPTIONS, get, G1",
+    "KEELSON_JAVA_OPTS, get, Serial"
+  })
+  void jvmStartsIfTheUserSelectsAnotherCollector(String variable, String command, String collector)
+      throws IOException, InterruptedException {
+    for (String file : List.of("member.jvm", "command.jvm", "bench.jvm")) {
+      Files.copy(ROOT.resolve("cli/src/main/dist").resolve(file), home.resolve(file));
+    }
+    var environment = Map.of(variable, "-XX:+UseG1GC");
+    var java = new ProcessBuilder(System.getProperty("java.home") + "/bin/java");
+    run(environment, command).stream()
+        .filter(word -> word.matches("@.*|-XX:.*GC"))
+        .forEach(java.command()::add);
+    java.command().addAll(List.of("-Xlog:gc", "-version"));
+    java.environment().putAll(environment);
+
+    assertThat(java.redirectErrorStream(true).start().inputReader().lines())
+        .anyMatch(line -> line.endsWith("Using " + collector));
+  }
 }
