@@ -153,14 +153,15 @@ tarball() {
     gzip -n >"$out/$name.tar.gz"
 }
 
-# Installers unpack this by etcd's names, and copy single files. The links are hard, so that a move works too.
+# Installers unpack this by etcd's names, and copy, move or extract single files, which fails with links.
 etcd_tarball() {
   local name program
   name=etcd-v$("$home/bin/etcd" --version | sed -n 's/^etcd Version: //p')-linux-$debian
   mkdir "$out/$name"
-  for program in etcd etcdctl etcdutl keelson; do
-    ln "$home/bin/keelson" "$out/$name/$program"
+  for program in etcd etcdctl etcdutl; do
+    cp -p "$home/bin/keelson" "$out/$name/$program"
   done
+  ln "$out/$name"/{etcd,keelson}
   cp -p "$home"/share/{sbom.cdx.json,THIRD-PARTY-NOTICES.txt} "$out/$name"
   touch -d "@$committed" "$out/$name"
   tarball
