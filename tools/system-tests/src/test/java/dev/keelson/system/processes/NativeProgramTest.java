@@ -392,7 +392,7 @@ done
       String script =
           """
           keelson certificates . m=127.0.0.1
-          keelson server --{listen,advertise}-client-urls=$AT --tls-max-version=%s \\
+          keelson server --data-dir=d --{listen,advertise}-client-urls=$AT --tls-max-version=%s \\
             --{listen,initial-advertise}-peer-urls=%s --initial-cluster=default=%<s \\
             --cert-file=m.crt --key-file=m.key --trusted-ca-file=ca.crt 2>member.log &
           trap 'kill $!; wait' EXIT
