@@ -195,9 +195,21 @@ encrypted() {
   leave
 }
 
-first_chart() { released_chart bd29d172 /restore-1; }
+first_chart() {
+  released_chart bd29d172 /restore-1
+  lose_volumes
+  within 300 has_logged store-keelson-0 'set restore.generation=2'
+  quietly store upgrade replicaCount=3,restore.generation=2
+  holds 'a b c d e' 0 1 2
+  say 'it was restored after the loss of all volumes'
+  leave
+}
 
-latest_chart() { released_chart 0526de03; }
+# Its backups now have two timelines, whose restore is the case two_timelines.
+latest_chart() {
+  released_chart 0526de03
+  leave
+}
 
 # released_chart COMMIT [FOLDER]: that chart writes the backups after a restore to this folder.
 released_chart() {
@@ -216,12 +228,7 @@ released_chart() {
   quietly store upgrade $values --wait
   save e
   holds 'a b c d e' 0 1 2
-  lose_volumes
-  within 300 has_logged store-keelson-0 'set restore.generation=2'
-  quietly store upgrade replicaCount=3,restore.generation=2
-  holds 'a b c d e' 0 1 2
-  say "a restored release of $released was upgraded, rolled back, upgraded and restored"
-  leave
+  say "a restored release of $released was upgraded, rolled back and upgraded"
 }
 
 restores() {
