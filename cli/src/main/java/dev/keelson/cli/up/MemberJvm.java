@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.StringTokenizer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The java command for a member: this process's Java and class path, with the distribution's JVM
@@ -32,12 +34,25 @@ final class MemberJvm {
     if (!home.isEmpty()) {
       addHome(command, Path.of(home));
     }
+    if (selectsAnotherCollector(environment)) {
+      command.add("-XX:-UseSerialGC");
+    }
     var options = new StringTokenizer(environment.getOrDefault(OPTIONS_VARIABLE, ""));
     while (options.hasMoreTokens()) {
       command.add(options.nextToken());
     }
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.keelson.cli.Main"));
     return command;
+  }
+
+  /** A JVM does not start with two collectors. These members do not run through the launcher. */
+  private static boolean selectsAnotherCollector(Map<String, String> environment) {
+    String options =
+        Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", OPTIONS_VARIABLE)
+            .map(name -> environment.getOrDefault(name, ""))
+            .collect(Collectors.joining(" "));
+    return Stream.of("UseParallelGC", "UseG1GC", "UseZGC", "UseShenandoahGC")
+        .anyMatch(name -> options.contains("-XX:+" + name) && !options.contains("-XX:-" + name));
   }
 
   private static void addHome(List<String> command, Path home) {
