@@ -24,10 +24,7 @@ final class RequestForwarding {
     this.transitions = transitions;
   }
 
-  /**
-   * Forwards proposals once. One that is lost on its way is never sent again: it may have been
-   * appended.
-   */
+  /** Forwards proposals once. A leader appends them in the current term, or never (ADR 8). */
   void propose(List<Proposal> proposals) {
     var forwarded = new ArrayList<Proposal>(proposals.size());
     var refused = new ArrayList<Long>();

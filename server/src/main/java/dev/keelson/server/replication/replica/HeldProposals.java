@@ -5,37 +5,33 @@ import dev.keelson.raft.Proposal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
- * Proposals that wait for a leader, or for a connection to it: some never left this process, others
- * were refused by a leader that transfers its leadership. The latter are offered in a later term
- * only: in their own, a copy that the network has doubled could still be on its way. Owned by the
- * replica thread.
+ * Proposals that wait for a leader or for a connection to it, and those that were forwarded and may
+ * have to be sent to the next leader (ADR 8). Owned by the replica thread.
  */
 final class HeldProposals {
   private final PendingProposals pending;
   private final long patienceNanos;
   private final long unreachablePatienceNanos;
   private final ArrayDeque<Proposal> unsent = new ArrayDeque<>();
-  private final Map<Long, Forwarded> forwarded = new HashMap<>();
-  private final ArrayDeque<GivenBack> givenBack = new ArrayDeque<>();
-  private final Set<Long> givenBackOnce = new HashSet<>();
+  private final Map<Long, Forwarded> forwarded = new LinkedHashMap<>();
+  private final ArrayDeque<Refused> refused = new ArrayDeque<>();
 
   /** Of those that could not be sent: when their clients hear of it, if there is a leader. */
   private final Map<Long, Long> unreachableUntil = new HashMap<>();
 
-  private record Forwarded(Proposal proposal, long term) {}
+  private record Forwarded(Proposal proposal, long term, boolean mayBeInSnapshot) {}
 
-  private record GivenBack(Proposal proposal, long term, long giveUpNanos) {}
+  private record Refused(long id, long term, long giveUpNanos) {}
 
   /**
    * Nothing is held yet.
    *
-   * @param patienceNanos how long a returned proposal waits for another leader
+   * @param patienceNanos how long a refused proposal waits for another leader
    * @param unreachablePatienceNanos how long one waits for a connection to the present leader
    */
   HeldProposals(PendingProposals pending, long patienceNanos, long unreachablePatienceNanos) {
@@ -45,10 +41,10 @@ final class HeldProposals {
   }
 
   boolean isEmpty() {
-    return unsent.isEmpty() && givenBack.isEmpty();
+    return unsent.isEmpty();
   }
 
-  /** The node refused it in the step that offered it. */
+  /** Holds a proposal of which no copy can be committed. */
   void hold(Proposal proposal) {
     pending.takenBack(proposal.id());
     forwarded.remove(proposal.id());
@@ -58,24 +54,39 @@ final class HeldProposals {
   /** These go to the leader of the term, elsewhere. */
   void forwarded(List<Proposal> proposals, long term) {
     for (var proposal : proposals) {
-      forwarded.put(proposal.id(), new Forwarded(proposal, term));
+      pending.forwarded(proposal.id(), term);
+      forwarded.put(proposal.id(), new Forwarded(proposal, term, false));
     }
   }
 
   /**
-   * The leader gave this one back. Once only: what is given back a second time may be a copy of the
-   * first refusal, and the proposal on its way to the next leader.
+   * The leader refused this one because it transfers its leadership. That alone does not allow a
+   * resend, since it may accept a duplicate of the message.
    *
-   * @return false if it is not held, and its client must be told
+   * @return false if it does not wait for the next leader, and must fail
    */
-  boolean takeBack(long id, long nowNanos) {
-    var known = forwarded.remove(id);
-    if (known == null || !pending.isAwaited(id) || !givenBackOnce.add(id)) {
-      return false;
+  boolean awaitNextLeader(long id, long nowNanos) {
+    var known = forwarded.get(id);
+    return known != null && refused.add(new Refused(id, known.term, nowNanos + patienceNanos));
+  }
+
+  /** A snapshot replaces entries that this member will never see. */
+  void snapshotArrived() {
+    forwarded.replaceAll((_, known) -> new Forwarded(known.proposal, known.term, true));
+  }
+
+  /**
+   * An entry of this term is applied. A proposal is appended only in the term in which it was sent,
+   * so an older one that has no result by now will never be committed.
+   */
+  void termApplied(long term) {
+    for (var known : List.copyOf(forwarded.values())) {
+      if (known.term < term && known.mayBeInSnapshot) {
+        pending.fail(known.proposal.id(), EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL);
+      } else if (known.term < term) {
+        hold(known.proposal);
+      }
     }
-    pending.takenBack(id);
-    givenBack.add(new GivenBack(known.proposal, known.term, nowNanos + patienceNanos));
-    return true;
   }
 
   /**
@@ -94,16 +105,10 @@ final class HeldProposals {
     return true;
   }
 
-  /** All that may be offered to the leader of this term, and for which a client still waits. */
-  List<Proposal> take(long term) {
+  /** Removes the held proposals, and returns those for which a client still waits. */
+  List<Proposal> take() {
     var taken = new ArrayList<Proposal>(unsent);
     unsent.clear();
-    for (var waiting : List.copyOf(givenBack)) {
-      if (waiting.term < term) {
-        givenBack.remove(waiting);
-        taken.add(waiting.proposal);
-      }
-    }
     taken.removeIf(proposal -> !pending.isAwaited(proposal.id()));
     return taken;
   }
@@ -112,8 +117,8 @@ final class HeldProposals {
    * Forgets what was answered. Gives up what no other leader came for: its leader went on; and what
    * cannot be sent to a leader that is there: perhaps another member can.
    */
-  void tick(long nowNanos, boolean hasLeader) {
-    if (isEmpty() && forwarded.isEmpty() && givenBackOnce.isEmpty() && unreachableUntil.isEmpty()) {
+  void tick(long nowNanos, long term, boolean hasLeader) {
+    if (isEmpty() && forwarded.isEmpty() && refused.isEmpty() && unreachableUntil.isEmpty()) {
       return;
     }
     if (hasLeader && !unreachableUntil.isEmpty()) {
@@ -126,12 +131,11 @@ final class HeldProposals {
     unreachableUntil.keySet().removeIf(id -> !pending.isAwaited(id));
     unsent.removeIf(proposal -> !pending.isAwaited(proposal.id()));
     forwarded.keySet().removeIf(id -> !pending.isAwaited(id));
-    givenBackOnce.removeIf(id -> !pending.isAwaited(id));
-    for (var oldest = givenBack.peek();
-        oldest != null && oldest.giveUpNanos - nowNanos <= 0;
-        oldest = givenBack.peek()) {
-      givenBack.poll();
-      pending.fail(oldest.proposal.id(), EtcdError.LEADER_CHANGED);
+    while (!refused.isEmpty() && refused.getFirst().giveUpNanos - nowNanos <= 0) {
+      var oldest = refused.removeFirst();
+      if (oldest.term == term) {
+        pending.fail(oldest.id, EtcdError.LEADER_CHANGED);
+      }
     }
   }
 }

@@ -107,15 +107,31 @@ public final class PendingProposals {
 
   /** Marks what the node took in this term; called by the replica thread before the step. */
   void handedOver(long requestId, long term) {
+    mark(requestId, term, term);
+  }
+
+  /** As {@link #handedOver}, but {@link HeldProposals} decides its fate in a later term. */
+  void forwarded(long requestId, long term) {
+    mark(requestId, term, Waiter.NEVER);
+  }
+
+  private void mark(long requestId, long term, long failsAfterTerm) {
     var waiter = waiters.get(requestId);
     if (waiter != null) {
+      waiter.failsAfterTerm = failsAfterTerm;
       waiter.term = term;
     }
   }
 
+  /** Whether the latest attempt to propose this command was made in the term. */
+  boolean isProposedIn(long requestId, long term) {
+    var waiter = waiters.get(requestId);
+    return waiter != null && waiter.term == term;
+  }
+
   /** Marks what the node gave back untouched. */
   void takenBack(long requestId) {
-    handedOver(requestId, Waiter.NOT_PROPOSED);
+    mark(requestId, Waiter.NOT_PROPOSED, Waiter.NEVER);
   }
 
   /**
@@ -124,7 +140,7 @@ public final class PendingProposals {
    */
   public void failOlderThan(long term) {
     for (var waiter : waiters.values()) {
-      if (waiter.term != Waiter.NOT_PROPOSED && waiter.term < term) {
+      if (waiter.failsAfterTerm < term) {
         fail(waiter.requestId, EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL);
       }
     }
@@ -179,11 +195,15 @@ public final class PendingProposals {
 
   private static final class Waiter {
     static final long NOT_PROPOSED = -1;
+    static final long NEVER = Long.MAX_VALUE;
 
     final long requestId;
     final Completion<ApplyResult> completion;
     final long startNanos;
-    volatile long term = NOT_PROPOSED;
+    volatile long failsAfterTerm = NEVER;
+
+    /** Replica thread only. */
+    long term = NOT_PROPOSED;
 
     Waiter(long requestId, Completion<ApplyResult> completion, long startNanos) {
       this.startNanos = startNanos;

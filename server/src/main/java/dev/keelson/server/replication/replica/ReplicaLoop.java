@@ -68,6 +68,7 @@ public final class ReplicaLoop implements AutoCloseable {
   private long persistedSeen;
   private long bytesSinceSync;
   private long appliedSeen;
+  private long appliedTerm;
   private long handedToApply;
 
   /** Commit notices must not wait until this has counted down. */
@@ -145,7 +146,9 @@ public final class ReplicaLoop implements AutoCloseable {
         outgoing.flush(nowNanos);
         // Committed entries that are not handed on wait for the WAL or for the state machine.
         boolean entriesWait = status.commitIndex() > handedToApply;
-        inbox.wakeFor(entriesWait || needsDurability(), entriesWait || reads.waitForStore());
+        boolean mayResend = appliedTerm < status.term() && pending.size() > 0;
+        inbox.wakeFor(
+            entriesWait || needsDurability(), entriesWait || mayResend || reads.waitForStore());
       }
       long endNanos = clock.nanoTime();
       return Math.min(ticks.nanosUntilNext(endNanos), outgoing.nanosUntilDue(endNanos));
@@ -198,7 +201,7 @@ public final class ReplicaLoop implements AutoCloseable {
         highestAccepted = Math.max(highestAccepted, accepted.matchIndex());
       }
       notices.received(message);
-      step(new Input.Receive(message));
+      step(new Input.Receive(withoutStaleRejections(message)));
     }
     for (var control : work.controls) {
       if (control instanceof Input.SnapshotInstalled(var snapshot)) {
@@ -225,6 +228,16 @@ public final class ReplicaLoop implements AutoCloseable {
     if (!work.readers.isEmpty()) {
       read(work.readers, nowNanos);
     }
+  }
+
+  /** The rejection of an earlier attempt says nothing about a proposal that was sent again. */
+  private Message withoutStaleRejections(Message message) {
+    if (message
+        instanceof Message.ForwardRejected(var from, var to, var term, var ids, var reason)) {
+      var current = ids.stream().filter(id -> pending.isProposedIn(id, term)).toList();
+      return new Message.ForwardRejected(from, to, term, current, reason);
+    }
+    return message;
   }
 
   private void read(List<Completion<Long>> readers, long nowNanos) {
@@ -278,11 +291,16 @@ public final class ReplicaLoop implements AutoCloseable {
     long index = inbox.applied.get();
     if (index != appliedSeen) {
       appliedSeen = index;
+      long termBefore = appliedTerm;
       while (!unapplied.isEmpty() && unapplied.getFirst().getLast().index() <= index) {
-        unapplied.removeFirst();
+        appliedTerm = unapplied.removeFirst().getLast().term();
       }
       step(new Input.Applied(index));
       reads.applied(index);
+      if (appliedTerm > termBefore) {
+        held.termApplied(appliedTerm);
+        offerHeld();
+      }
     }
   }
 
@@ -314,7 +332,7 @@ public final class ReplicaLoop implements AutoCloseable {
     }
     step(new Input.Tick());
     leaderless.tick(status, nowNanos);
-    held.tick(nowNanos, status.hasLeader());
+    held.tick(nowNanos, status.term(), status.hasLeader());
     if (!applyStall.isInLongCommand()) { // its client gets the result, however long that takes
       pending.expire(nowNanos);
     }
@@ -332,10 +350,11 @@ public final class ReplicaLoop implements AutoCloseable {
     if (gathered.isEmpty()) {
       return;
     }
-    for (var proposal : gathered) {
-      pending.handedOver(proposal.id(), status.term());
-    }
-    if (!status.isLeader()) {
+    if (status.isLeader()) {
+      for (var proposal : gathered) {
+        pending.handedOver(proposal.id(), status.term());
+      }
+    } else {
       held.forwarded(gathered, status.term());
     }
     offering = gathered;
@@ -345,7 +364,7 @@ public final class ReplicaLoop implements AutoCloseable {
 
   private void offerHeld() {
     if (!held.isEmpty() && status.hasLeader()) {
-      propose(held.take(status.term()));
+      propose(held.take());
     }
   }
 
@@ -403,7 +422,10 @@ public final class ReplicaLoop implements AutoCloseable {
         case Effect.RejectProposals rejected -> reject(rejected);
         case Effect.ShipSnapshot(var peer, var atLeastIndex) ->
             snapshots.ship(peer, atLeastIndex, status.term());
-        case Effect.InstallSnapshot(var snapshot) -> stateMachine.install(snapshot);
+        case Effect.InstallSnapshot(var snapshot) -> {
+          held.snapshotArrived();
+          stateMachine.install(snapshot);
+        }
       }
     }
     return interrupted;
@@ -424,9 +446,9 @@ public final class ReplicaLoop implements AutoCloseable {
 
   /**
    * A proposal that the node rejects in the step that offers it never left this process. Without a
-   * leader it is held, and offered again once there is one, until its time is over. So is a
-   * proposal that a leader returns because it transfers its leadership. Any other rejection goes to
-   * the client: nothing is ever proposed twice.
+   * leader it is held, and offered again once there is one, until its time is over. A proposal that
+   * a leader refuses during a leadership transfer waits for the next term. Any other rejection goes
+   * to the client.
    */
   private void reject(Effect.RejectProposals rejected) {
     var refused = new HashSet<>(rejected.proposalIds());
@@ -438,7 +460,7 @@ public final class ReplicaLoop implements AutoCloseable {
       }
     }
     switch (rejected.reason()) {
-      case TRANSFERRING -> refused.removeIf(id -> held.takeBack(id, clock.nanoTime()));
+      case TRANSFERRING -> refused.removeIf(id -> held.awaitNextLeader(id, clock.nanoTime()));
       // Of one that is not offered now, by the transport: no member says so.
       case NO_LEADER -> refused.removeIf(id -> held.holdUnsent(id, clock.nanoTime()));
       case NOT_LEADER, OVERLOADED, CONFIGURATION_CHANGED, CHANGE_UNDER_WAY, LEARNER_NOT_READY -> {}

@@ -25,11 +25,11 @@ final class HeldProposalsTest {
     pending.add(1, answers::add, DEADLINE);
     held.hold(new Proposal(1, true, Bytes.EMPTY));
 
-    held.tick(DEADLINE - 1, false);
+    held.tick(DEADLINE - 1, 1, false);
     assertThat(held.isEmpty()).isFalse();
 
     pending.expire(DEADLINE);
-    held.tick(DEADLINE, false);
+    held.tick(DEADLINE, 1, false);
     assertThat(answers).containsExactly(new Outcome.Failure<>(EtcdError.DEADLINE_EXCEEDED));
     assertThat(held.isEmpty()).isTrue();
   }

@@ -285,32 +285,6 @@ final class ReplicaLoopTest {
     }
   }
 
-  @Test
-  void whatALeaderGivesBackThatHandsOverGoesToTheNextOne() {
-    var first = givenBackAndOfferedAgain();
-
-    var second = replica.sent(Message.ForwardProposals.class).getLast();
-    assertThat(second.to()).isEqualTo(3);
-    assertThat(second.proposals()).isEqualTo(first.proposals());
-    assertThat(writes).isEmpty();
-    assertThat(replica.sent(Message.ForwardProposals.class)).hasSize(2);
-  }
-
-  /** The first offer, which member 2 gives back; a second one goes to member 3. */
-  private Message.ForwardProposals givenBackAndOfferedAgain() {
-    replica.following();
-    replica.inbox.propose(PUT, writes::add);
-    replica.round(0);
-    var first = replica.sent(Message.ForwardProposals.class).getFirst();
-    replica.receive(rejected(first, ProposalRejection.TRANSFERRING));
-    replica.ticks(2);
-    assertThat(replica.sent(Message.ForwardProposals.class)).as("not to the same").hasSize(1);
-
-    replica.receive(new Message.Heartbeat(3, 1, 2, 0, 0));
-    replica.round(0);
-    return first;
-  }
-
   /** As after a pause of this process, when its peers have closed their connections. */
   @Test
   @Tag("TM-pause")
@@ -339,19 +313,6 @@ final class ReplicaLoopTest {
 
     assertThat(writes)
         .containsExactly(new Outcome.Failure<>(EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST));
-  }
-
-  /** It may have been taken by the second leader: the client is told that nobody knows. */
-  @Test
-  void aSecondRefusalDoesNotOfferItAThirdTime() {
-    var first = givenBackAndOfferedAgain();
-
-    replica.receive(rejected(first, ProposalRejection.TRANSFERRING));
-    replica.receive(new Message.Heartbeat(2, 1, 3, 0, 0));
-    replica.ticks(1);
-
-    assertThat(replica.sent(Message.ForwardProposals.class)).hasSize(2);
-    assertThat(writes).containsExactly(new Outcome.Failure<>(EtcdError.LEADER_CHANGED));
   }
 
   @Test

@@ -166,7 +166,7 @@ final class ScriptedReplica {
 
     @Override
     public void resetTo(LogPosition position) {
-      throw new AssertionError("nothing is reset here");
+      log.resetTo(position);
     }
 
     @Override
