@@ -9,8 +9,11 @@ import org.jspecify.annotations.Nullable;
  * charged until no queue refers to the call, so canceling frees nothing early. Thread-safe.
  */
 final class CallMemory {
-  /** The objects of a call and its handler. */
+  /** The objects of a call and its handler. ClientMemoryEstimateTest measures such estimates. */
   private static final int CALL_BYTES = 1 << 10;
+
+  /** The timers and the watch stream of a call that waits. */
+  private static final int WAITING_BYTES = 1 << 10;
 
   /** A lock's name is also in its key, its prefix and the watcher of the key before it. */
   private static final int COPIES_WHILE_WAITING = 4;
@@ -84,7 +87,7 @@ final class CallMemory {
   /** The call may wait indefinitely, as for a lock, so it must not keep other requests out. */
   synchronized void park() {
     leaveRequestShare();
-    requests.set(CALL_BYTES + COPIES_WHILE_WAITING * requestBytes);
+    requests.set(CALL_BYTES + WAITING_BYTES + COPIES_WHILE_WAITING * requestBytes);
   }
 
   /** The request still counts in the total. */

@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 abstract class GrpcCall<R> extends ServerCall<InputStream, R>
     implements ChannelFutureListener, CallAudit.Interruptible {
   /** The HTTP/2 stream with its flow control state, and this call. */
-  private static final int STREAM_BYTES = 1 << 10;
+  private static final int STREAM_BYTES = 1_280;
 
   private static final int MESSAGE_HEADER_BYTES = 5;
 

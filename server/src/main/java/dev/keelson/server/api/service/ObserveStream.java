@@ -33,6 +33,9 @@ import java.util.function.Consumer;
 final class ObserveStream implements StreamReceiver<LeaderRequest> {
   private static final int MAX_WAITING = 64;
 
+  /** The hub's stream and watcher. */
+  private static final int STREAM_BYTES = 1 << 10;
+
   /** A change of users or roles is published shortly after it has invalidated a session. */
   private static final long AUTH_RETRY_MILLIS = 50;
 
@@ -234,7 +237,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   /** The hub holds both ends of the watched range, or the leader's key. */
   @Override
   public long stateBytes() {
-    return 2L * prefix.size() + leaderKeyBytes + waitingBytes;
+    return STREAM_BYTES + 2L * prefix.size() + leaderKeyBytes + waitingBytes;
   }
 
   private void fail(EtcdError error) {

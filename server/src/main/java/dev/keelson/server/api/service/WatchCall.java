@@ -43,6 +43,9 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
   /** A client that reads less than this within the hub's patience counts as stalled. */
   private static final int PROGRESS_BYTES = 1 << 20;
 
+  /** The empty queues of this call and of the hub's stream. */
+  private static final int STREAM_BYTES = 1_536;
+
   /** With UNAVAILABLE and a text that is not one of etcd's, clients resume their watches. */
   private static final String EVICTED =
       "etcdserver: watch stream closed because the client stopped reading and other watches need"
@@ -320,6 +323,6 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
     for (var fragment : fragments) {
       bytes += fragment.size();
     }
-    return Math.max(0, bytes);
+    return STREAM_BYTES + Math.max(0, bytes);
   }
 }

@@ -191,7 +191,7 @@ class ClientMemoryTest {
     System.out.println("evictions: " + metric(member, "keelson_client_memory_evictions_total"));
   }
 
-  private static long metric(MemberProcess member, String name) throws IOException {
+  static long metric(MemberProcess member, String name) throws IOException {
     return get(member, "/metrics")
         .lines()
         .filter(line -> line.startsWith(name + " "))
@@ -200,7 +200,7 @@ class ClientMemoryTest {
         .orElseThrow(() -> new AssertionError("no metric " + name));
   }
 
-  private static String get(MemberProcess member, String path) throws IOException {
+  static String get(MemberProcess member, String path) throws IOException {
     var address = address(member);
     try (var socket = new Socket(address.getAddress(), address.getPort())) {
       socket.setSoTimeout((int) TestProcess.PATIENCE.toMillis());
@@ -209,7 +209,7 @@ class ClientMemoryTest {
     }
   }
 
-  private static InetSocketAddress address(MemberProcess member) {
+  static InetSocketAddress address(MemberProcess member) {
     int port = URI.create("http://" + member.endpoint()).getPort();
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }

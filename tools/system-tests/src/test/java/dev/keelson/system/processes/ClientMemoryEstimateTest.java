@@ -1,0 +1,175 @@
+package dev.keelson.system.processes;
+
+import static dev.keelson.system.processes.ClientBytes.call;
+import static dev.keelson.system.processes.ClientBytes.data;
+import static dev.keelson.system.processes.ClientBytes.join;
+import static dev.keelson.system.processes.ClientBytes.message;
+import static dev.keelson.system.processes.ClientBytes.post;
+import static dev.keelson.system.processes.ClientBytes.preface;
+import static dev.keelson.system.processes.ClientBytes.request;
+import static dev.keelson.system.processes.ClientBytes.text;
+import static dev.keelson.system.processes.ClientBytes.upgrade;
+import static dev.keelson.system.processes.Misbehavior.key;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.MessageLite;
+import dev.keelson.api.etcdserverpb.LeaseKeepAliveRequest;
+import dev.keelson.api.etcdserverpb.WatchCreateRequest;
+import dev.keelson.api.etcdserverpb.WatchRequest;
+import dev.keelson.api.v3electionpb.LeaderRequest;
+import dev.keelson.api.v3lockpb.LockRequest;
+import dev.keelson.member.testing.MemberProcess;
+import dev.keelson.member.testing.ProcessCluster;
+import dev.keelson.member.testing.Program;
+import dev.keelson.member.testing.TestProcess;
+import dev.keelson.system.processes.Misbehavior.Wave;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Compares the client memory budget's estimates with the heap that idle clients really hold. */
+@Tag("safety")
+@Tag("full")
+class ClientMemoryEstimateTest {
+  /** The object layout of the native program, which is the largest that we ship. */
+  private static final Program WIDE_REFERENCES =
+      Program.Keelson.onJvm(
+          "-XX:-UseCompressedOops", "-XX:+UseCompactObjectHeaders", "-XX:MarkSweepDeadRatio=0");
+
+  private static final AtomicInteger KEYS = new AtomicInteger();
+  private static final int CONNECTIONS = 400;
+  private static final int STREAMS = 1_000;
+  private static final byte[] PREFACE = preface(1 << 30);
+  private static final String WATCH = "/etcdserverpb.Watch/Watch";
+  private static final String JSON_WATCH = "{\"create_request\":{\"key\":\"YQ==\"}}";
+
+  @Test
+  @Tag("MEM-bound")
+  void idleClientsHoldNoMoreHeapThanTheyAreCharged() throws Exception {
+    var softly = new SoftAssertions();
+    try (var cluster = ProcessCluster.prepare(WIDE_REFERENCES, 1, List.of(Clusters.PATIENT))) {
+      var member = cluster.member(0);
+      member.start();
+      member.awaitServing();
+      try (var clients = new MisbehavingClients(ClientMemoryTest.address(member))) {
+        for (var wave : waves()) {
+          // The first wave loads classes and fills pools.
+          var before = send(member, clients, wave);
+          var after = send(member, clients, wave);
+          int count = wave.connections() * wave.parts();
+          long heap = (after.heapBytes - before.heapBytes) / count;
+          long charged = (after.chargedBytes - before.chargedBytes) / count;
+          System.out.printf("%s: %d bytes of heap, %d charged%n", wave.name(), heap, charged);
+          softly.assertThat(heap).as(wave.name()).isBetween(charged / 4, charged);
+        }
+      }
+    }
+    softly.assertAll();
+  }
+
+  private static List<Wave> waves() {
+    var lock = LockRequest.newBuilder().setName(key("lock"));
+    var election = LeaderRequest.newBuilder().setName(key("election"));
+    byte[] renewal = encoded(LeaseKeepAliveRequest.newBuilder().setID(1));
+    return List.of(
+        streams("unfinished put", id -> call(id, "/etcdserverpb.KV/Put")),
+        streams(
+            "empty watch stream",
+            id -> call(id, WATCH, "token", "t".repeat(1_000), "grpc-timeout", "1H")),
+        streams("stream with 1 watcher", id -> watchers(id, 1, false)),
+        streams("stream with 20 key watchers", id -> watchers(id, 20, false)),
+        streams("stream with 20 range watchers", id -> watchers(id, 20, true)),
+        streams(
+            "renewal stream",
+            id -> join(call(id, "/etcdserverpb.Lease/LeaseKeepAlive"), data(id, renewal, false))),
+        calls("/v3electionpb.Election/Observe", election),
+        calls("/v3lockpb.Lock/Lock", lock),
+        streams(
+            "JSON watch over HTTP/2",
+            id -> join(request(id, "POST", "/v3/watch", 0), data(id, text(JSON_WATCH), true))),
+        new Wave("gRPC connection", CONNECTIONS, PREFACE, 1, id -> watchers(id, 1, false)),
+        new Wave(
+            "HTTP/1.1 connection", CONNECTIONS, new byte[0], 1, _ -> post("/v3/watch", JSON_WATCH)),
+        new Wave("WebSocket", CONNECTIONS, new byte[0], 1, _ -> upgrade("/v3/watch")));
+  }
+
+  private static Wave streams(String name, IntFunction<byte[]> stream) {
+    return new Wave(name, 10, PREFACE, STREAMS / 10, stream);
+  }
+
+  private static Wave calls(String method, MessageLite.Builder request) {
+    return streams(method, id -> join(call(id, method), data(id, encoded(request), true)));
+  }
+
+  /** Each watcher has a key of its own, so that none shares an entry of the index. */
+  private static byte[] watchers(int stream, int count, boolean ranges) {
+    var requests =
+        IntStream.range(0, count)
+            .mapToObj(_ -> "key/" + KEYS.incrementAndGet())
+            .map(
+                name ->
+                    WatchCreateRequest.newBuilder()
+                        .setKey(key(name + "/"))
+                        .setRangeEnd(key(ranges ? name + "0" : "")))
+            .map(create -> encoded(WatchRequest.newBuilder().setCreateRequest(create)));
+    return join(call(stream, WATCH), data(stream, join(requests.toArray(byte[][]::new)), false));
+  }
+
+  private static byte[] encoded(MessageLite.Builder request) {
+    return message(request.build().toByteArray(), false);
+  }
+
+  private record Usage(long heapBytes, long chargedBytes) {}
+
+  /** Returns the usage once all calls have started and the charge no longer changes. */
+  private static Usage send(MemberProcess member, MisbehavingClients clients, Wave wave)
+      throws IOException {
+    long expected = startedCalls(member) + (long) wave.connections() * wave.parts();
+    clients.send(wave);
+    await(wave.name()).atMost(TestProcess.PATIENCE).until(() -> startedCalls(member) >= expected);
+    return await(wave.name())
+        .atMost(TestProcess.PATIENCE)
+        .until(() -> usage(member), usage -> usage.chargedBytes == charged(member));
+  }
+
+  private static long startedCalls(MemberProcess member) throws IOException {
+    return ClientMemoryTest.get(member, "/metrics")
+        .lines()
+        .filter(line -> line.startsWith("grpc_server_started_total{"))
+        .mapToLong(ClientMemoryEstimateTest::lastNumber)
+        .sum();
+  }
+
+  private static long charged(MemberProcess member) {
+    try {
+      return ClientMemoryTest.metric(member, "keelson_client_memory_bytes");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Usage usage(MemberProcess member) throws IOException, InterruptedException {
+    long charged = charged(member);
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    var process =
+        new ProcessBuilder(jcmd, Long.toString(member.pid()), "GC.class_histogram")
+            .redirectErrorStream(true)
+            .start();
+    var histogram = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(histogram).isZero();
+    return new Usage(lastNumber(histogram.strip()), charged);
+  }
+
+  private static long lastNumber(String text) {
+    return (long) Double.parseDouble(text.substring(text.lastIndexOf(' ')));
+  }
+}
