@@ -41,7 +41,8 @@ record LeaseAccess(Access access, LinearizableReads reads) {
 
   /**
    * Continues if the client may renew the lease, by the keys that it has now. A member that is
-   * behind uses the keys that it has, as etcd does, so that its disk cannot expire a lease.
+   * behind or has lost its leader uses the keys that it has, as etcd does, so that its disk cannot
+   * expire a lease.
    *
    * @param refused is told why it may not
    */
@@ -91,8 +92,8 @@ record LeaseAccess(Access access, LinearizableReads reads) {
           }
         };
     Consumer<EtcdError> failed = error -> decide.accept(Optional.of(error));
-    Runnable checkLocally =
-        () -> {
+    Consumer<Runnable> checkLocally =
+        ifUnknown -> {
           if (!decided.get()) {
             sink.read(
                 Extent.RANGE,
@@ -100,16 +101,21 @@ record LeaseAccess(Access access, LinearizableReads reads) {
                 refusal -> {
                   if (!refusal.equals(UNKNOWN_LEASE) || reads.replica().isShedding()) {
                     decide.accept(refusal);
+                  } else {
+                    ifUnknown.run();
                   }
                 },
                 failed);
           }
         };
     if (reads.replica().isShedding()) {
-      checkLocally.run();
+      checkLocally.accept(() -> decide.accept(UNKNOWN_LEASE));
     } else {
-      sink.resumeAfter(MAX_WAIT_MILLIS, checkLocally);
-      reads.begin(sink, failed, () -> sink.read(Extent.RANGE, check, decide, failed));
+      sink.resumeAfter(MAX_WAIT_MILLIS, () -> checkLocally.accept(() -> {}));
+      reads.begin(
+          sink,
+          error -> checkLocally.accept(() -> failed.accept(error)),
+          () -> sink.read(Extent.RANGE, check, decide, failed));
     }
   }
 }
