@@ -70,7 +70,8 @@ final class RequestForwarding {
 
   /**
    * Answers proposals that were forwarded to the leader of an earlier term. If this member led that
-   * term and appended no copy of them, no member ever will: they are refused.
+   * term and appended no copy of them, no member ever will: they are refused. Members up to 0.2.0
+   * resend a proposal only after such a refusal.
    */
   void lateForward(Message.ForwardProposals forwarded) {
     var proposals = forwarded.proposals();

@@ -112,6 +112,11 @@ public final class FeatureGate implements Replica {
     public boolean isCancelled() {
       return caller.isCancelled();
     }
+
+    @Override
+    public boolean allowsResend() {
+      return caller.allowsResend();
+    }
   }
 
   private boolean hasLevel() {

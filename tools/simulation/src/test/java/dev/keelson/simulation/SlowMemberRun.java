@@ -48,6 +48,7 @@ final class SlowMemberRun {
   private static final long PARTITION_BOUND = 5 * SECOND;
   private static final long FAST = 50 * MILLI;
   private static final long LEASE = 7_777_777;
+  private static final long BYSTANDER_LEASE = LEASE + 1;
   private static final String APP = "app";
   private static final ByteString KEY = ByteString.copyFromUtf8("app/session");
 
@@ -177,15 +178,29 @@ final class SlowMemberRun {
                   leader,
                   KVGrpc.getPutMethod(),
                   PutRequest.newBuilder().setKey(KEY).setLease(LEASE).build()));
-      after(200 * MILLI, () -> keepAlive(victim));
+      after(200 * MILLI, () -> keepAlive(victim, LEASE, SECOND));
+      renewOnHealthyMembers();
     }
     watch();
     probe();
     callOnlyEndpoint();
   }
 
+  /** Renews so often that one is in progress whenever the leader changes. */
+  private void renewOnHealthyMembers() {
+    var grant = LeaseGrantRequest.newBuilder().setID(BYSTANDER_LEASE).setTTL(5).build();
+    send(leader(), LeaseGrpc.getLeaseGrantMethod(), grant);
+    after(
+        200 * MILLI,
+        () -> healthyMembers().forEach(life -> keepAlive(life, BYSTANDER_LEASE, 400 * MILLI)));
+  }
+
+  private List<MemberLife> healthyMembers() {
+    return lives().filter(life -> life != victim).toList();
+  }
+
   /** The renewals stay on their member, unless it is cut off. */
-  private void keepAlive(MemberLife life) {
+  private void keepAlive(MemberLife life, long lease, long intervalNanos) {
     var stream =
         new SimulatedStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
             world,
@@ -198,8 +213,8 @@ final class SlowMemberRun {
     stream.as(app);
     at(FAULT_AT + FAULT_NANOS, stream::cancel);
     stream.open(LeaseGrpc.getLeaseKeepAliveMethod());
-    for (long at = 0; now() + at < FAULT_AT + FAULT_NANOS; at += SECOND) {
-      after(at, () -> stream.request(LeaseKeepAliveRequest.newBuilder().setID(LEASE).build()));
+    for (long at = 0; now() + at < FAULT_AT + FAULT_NANOS; at += intervalNanos) {
+      after(at, () -> stream.request(LeaseKeepAliveRequest.newBuilder().setID(lease).build()));
     }
   }
 
@@ -276,9 +291,7 @@ final class SlowMemberRun {
     // Less of a partition counts, and a small sample would be ruled by single network delays.
     after((trouble.isPartition() ? 35 : 70) * MILLI, this::probe);
     if (!hasShed && trouble.isPartition() && isShedding(victim)) {
-      after(
-          SECOND,
-          () -> keepAlive(lives().filter(life -> life != victim).findFirst().orElseThrow()));
+      after(SECOND, () -> keepAlive(healthyMembers().getFirst(), LEASE, SECOND));
     }
     hasShed |= isShedding(victim);
     var serving = lives().filter(life -> !isShedding(life)).toList();
@@ -337,6 +350,10 @@ final class SlowMemberRun {
               if (reply instanceof Reply.Success<R>(PutResponse put)) {
                 acknowledged.put(now(), put.getHeader().getRevision());
               }
+              if (trouble == Trouble.ISOLATED && life != victim && request instanceof PutRequest) {
+                check(
+                    reply instanceof Reply.Success, "a write on a healthy member failed: " + reply);
+              }
               if (counts) {
                 check(reply instanceof Reply.Success, "a call failed: " + reply);
                 latencies.add(now() - began);
@@ -355,10 +372,12 @@ final class SlowMemberRun {
       check(!hasShed || !canServe(), "the member shed clients that it could serve");
       check(hasShed || canServe(), "the member kept its clients");
       check(leader().core().store().current().lease(LEASE).isPresent(), "the lease expired");
-      send(
-          leader(),
-          LeaseGrpc.getLeaseRevokeMethod(),
-          LeaseRevokeRequest.newBuilder().setID(LEASE).build());
+      for (long lease : List.of(LEASE, BYSTANDER_LEASE)) {
+        send(
+            leader(),
+            LeaseGrpc.getLeaseRevokeMethod(),
+            LeaseRevokeRequest.newBuilder().setID(lease).build());
+      }
     }
   }
 

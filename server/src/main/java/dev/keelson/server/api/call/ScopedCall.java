@@ -207,6 +207,11 @@ abstract class ScopedCall<Q, R> extends ServerCall.Listener<InputStream>
       public boolean isCancelled() {
         return cancellable && ScopedCall.this.isCancelled();
       }
+
+      @Override
+      public boolean allowsResend() {
+        return cancellable;
+      }
     };
   }
 

@@ -220,5 +220,10 @@ public final class WriteQueue {
     public boolean isCancelled() {
       return completion.isCancelled();
     }
+
+    @Override
+    public boolean allowsResend() {
+      return completion.allowsResend();
+    }
   }
 }

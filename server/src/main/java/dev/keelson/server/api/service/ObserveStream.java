@@ -34,7 +34,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   private static final int MAX_WAITING = 64;
 
   /** The hub's stream and watcher. */
-  private static final int STREAM_BYTES = 1 << 10;
+  static final int STREAM_BYTES = 1 << 10;
 
   /** A change of users or roles is published shortly after it has invalidated a session. */
   private static final long AUTH_RETRY_MILLIS = 50;

@@ -10,4 +10,12 @@ public interface Completion<T> {
   default boolean isCancelled() {
     return false;
   }
+
+  /**
+   * Whether a command that a leader has lost may be proposed again. It can then follow newer
+   * commands, which is safe only while its client waits for the result.
+   */
+  default boolean allowsResend() {
+    return false;
+  }
 }

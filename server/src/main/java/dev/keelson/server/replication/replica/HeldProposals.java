@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Proposals that wait for a leader or for a connection to it, and those that were forwarded and may
@@ -61,7 +62,7 @@ final class HeldProposals {
 
   /**
    * The leader refused this one because it transfers its leadership. That alone does not allow a
-   * resend, since it may accept a duplicate of the message.
+   * resend, since the refusal may be for an earlier attempt.
    *
    * @return false if it does not wait for the next leader, and must fail
    */
@@ -80,11 +81,17 @@ final class HeldProposals {
    * so an older one that has no result by now will never be committed.
    */
   void termApplied(long term) {
+    var refusedIds = refused.stream().map(Refused::id).collect(Collectors.toSet());
     for (var known : List.copyOf(forwarded.values())) {
-      if (known.term < term && known.mayBeInSnapshot) {
-        pending.fail(known.proposal.id(), EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL);
-      } else if (known.term < term) {
+      if (known.term >= term) {
+        continue;
+      }
+      long id = known.proposal.id();
+      if (!known.mayBeInSnapshot && (refusedIds.contains(id) || pending.allowsResend(id))) {
+        unreachableUntil.remove(id);
         hold(known.proposal);
+      } else {
+        pending.fail(id, EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL);
       }
     }
   }

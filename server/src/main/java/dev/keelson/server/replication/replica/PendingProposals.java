@@ -123,6 +123,11 @@ public final class PendingProposals {
     }
   }
 
+  boolean allowsResend(long requestId) {
+    var waiter = waiters.get(requestId);
+    return waiter != null && waiter.completion.allowsResend();
+  }
+
   /** Whether the latest attempt to propose this command was made in the term. */
   boolean isProposedIn(long requestId, long term) {
     var waiter = waiters.get(requestId);
@@ -136,7 +141,8 @@ public final class PendingProposals {
 
   /**
    * A leader of this term has committed, and all before its first entry is applied: what was
-   * proposed in an earlier term and is not among it will never be.
+   * proposed in an earlier term and is not among it will never be. Forwarded commands are left to
+   * {@link HeldProposals}.
    */
   public void failOlderThan(long term) {
     for (var waiter : waiters.values()) {

@@ -207,6 +207,7 @@ public final class ReplicaLoop implements AutoCloseable {
       if (control instanceof Input.SnapshotInstalled(var snapshot)) {
         log.resetTo(snapshot.position());
         handedToApply = snapshot.position().index();
+        held.termApplied(snapshot.position().term());
       }
       var output = step(control);
       if (control instanceof Input.Receive(Message.SnapshotArrived unused) && !installs(output)) {
@@ -234,7 +235,9 @@ public final class ReplicaLoop implements AutoCloseable {
   private Message withoutStaleRejections(Message message) {
     if (message
         instanceof Message.ForwardRejected(var from, var to, var term, var ids, var reason)) {
-      var current = ids.stream().filter(id -> pending.isProposedIn(id, term)).toList();
+      // A former leader refuses late proposals in its current term.
+      boolean isLate = term == status.term() && status.hasLeader() && from != status.leaderId();
+      var current = ids.stream().filter(id -> !isLate && pending.isProposedIn(id, term)).toList();
       return new Message.ForwardRejected(from, to, term, current, reason);
     }
     return message;
@@ -373,7 +376,8 @@ public final class ReplicaLoop implements AutoCloseable {
     var before = status;
     status = output.status();
     inbox.publish(status);
-    var interrupted = execute(output, status.term() > before.term());
+    boolean expectsSuccessor = status.term() > before.term() || input instanceof Input.StepDown;
+    var interrupted = execute(output, expectsSuccessor);
     StatusLog.changed(before, status);
     measures.changed(before, status);
     boolean sameLeader = before.leaderId() == status.leaderId() && before.term() == status.term();
@@ -387,7 +391,7 @@ public final class ReplicaLoop implements AutoCloseable {
   }
 
   /** Returns the reads to repeat with the next leader: a transfer must not fail them. */
-  private List<Long> execute(Output output, boolean isNewTerm) {
+  private List<Long> execute(Output output, boolean expectsSuccessor) {
     var interrupted = new ArrayList<Long>(0);
     for (var effect : output.effects()) {
       switch (effect) {
@@ -413,7 +417,7 @@ public final class ReplicaLoop implements AutoCloseable {
           reads.applied(appliedSeen);
         }
         case Effect.FailRead(var readId, var reason) -> {
-          if (isNewTerm && reason == Effect.ReadFailure.LEADER_CHANGED) {
+          if (expectsSuccessor && reason == Effect.ReadFailure.LEADER_CHANGED) {
             interrupted.add(readId);
           } else {
             reads.fail(readId, errorOf(reason));

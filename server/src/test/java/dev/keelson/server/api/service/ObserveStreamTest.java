@@ -47,7 +47,7 @@ class ObserveStreamTest {
     var observer = observe();
     observer.writable();
 
-    assertThat(observer.stateBytes()).isEqualTo(2L * "e/".length());
+    assertThat(observer.stateBytes()).isEqualTo(ObserveStream.STREAM_BYTES + 2L * "e/".length());
   }
 
   @Test
@@ -98,7 +98,8 @@ class ObserveStreamTest {
     followed();
 
     assertThat(((KeyRange.Single) watch.range).key().backingArray()).isEqualTo(KEY.toArray());
-    assertThat(observer.stateBytes()).isEqualTo(2L * "e/".length() + KEY.length());
+    assertThat(observer.stateBytes())
+        .isEqualTo(ObserveStream.STREAM_BYTES + 2L * "e/".length() + KEY.length());
   }
 
   private ObserveStream observe() {

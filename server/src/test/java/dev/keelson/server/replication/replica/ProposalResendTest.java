@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Member 1 has forwarded a write to member 2, which then loses its leadership to member 3. */
 @Tag("ER-class")
@@ -27,11 +28,24 @@ class ProposalResendTest {
   private final ScriptedReplica replica = new ScriptedReplica();
   private final List<Outcome<ApplyResult>> results = new ArrayList<>();
   private long id;
+  private boolean hasClient = true;
 
   @BeforeEach
   void forwardWrite() {
     replica.following().applierHangs();
-    replica.inbox.propose(Command.getDefaultInstance(), results::add);
+    replica.inbox.propose(
+        Command.getDefaultInstance(),
+        new Completion<>() {
+          @Override
+          public void complete(Outcome<ApplyResult> outcome) {
+            results.add(outcome);
+          }
+
+          @Override
+          public boolean allowsResend() {
+            return hasClient;
+          }
+        });
     replica.round(0);
     id = forwards().getFirst().proposals().getFirst().id();
   }
@@ -50,6 +64,7 @@ class ProposalResendTest {
 
   @Test
   void writeThatATransferRefusedIsResent() {
+    hasClient = false;
     reject(ProposalRejection.TRANSFERRING);
     assertThat(forwards()).hasSize(1);
 
@@ -58,6 +73,31 @@ class ProposalResendTest {
     replica.ticks(25);
 
     assertThat(forwards()).hasSize(2);
+    assertThat(results).isEmpty();
+  }
+
+  /** The cleanup after a canceled lock call would delete the key of a later, successful call. */
+  @Test
+  void lostWriteWithoutAClientIsNotResent() {
+    hasClient = false;
+    commitNextTerm(LogPosition.ZERO);
+
+    apply(1);
+
+    assertThat(forwards()).hasSize(1);
+    assertThat(results)
+        .containsExactly(new Outcome.Failure<>(EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL));
+  }
+
+  @Test
+  void refusalByTheFormerLeaderInTheNewTermIsIgnored() {
+    commitNextTerm(LogPosition.ZERO);
+    apply(1);
+
+    replica.receive(
+        new Message.ForwardRejected(2, 1, 2, List.of(id), ProposalRejection.TRANSFERRING));
+    replica.ticks(25);
+
     assertThat(results).isEmpty();
   }
 
@@ -71,16 +111,20 @@ class ProposalResendTest {
     assertThat(forwards()).hasSize(1);
   }
 
-  @Test
-  void writeThatASnapshotMayContainIsNotResent() {
-    var snapshot = new SnapshotDescriptor(new LogPosition(1, 20), ScriptedMember.votersTo(3));
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void writeThatASnapshotMayContainIsNotResent(long snapshotTerm) {
+    var snapshot =
+        new SnapshotDescriptor(new LogPosition(snapshotTerm, 20), ScriptedMember.votersTo(3));
     replica.receive(new Message.SnapshotArrived(3, 1, 2, snapshot));
     replica.round(0);
     replica.inbox.snapshotInstalled(snapshot);
     replica.round(0);
 
-    commitNextTerm(snapshot.position());
-    apply(21);
+    if (snapshotTerm == 1) {
+      commitNextTerm(snapshot.position());
+      apply(21);
+    }
 
     assertThat(forwards()).hasSize(1);
     assertThat(results)
