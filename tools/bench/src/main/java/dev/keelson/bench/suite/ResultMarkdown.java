@@ -165,7 +165,7 @@ final class ResultMarkdown {
     var losses = comparisons.stream().filter(one -> one.advantage() < 1 / MARGIN).toList();
     if (!losses.isEmpty()) {
       text.append("\n## Where ").append(peer).append(" is better\n");
-      header(stores);
+      header(List.of(peer, stores.getLast()));
       losses.forEach(one -> row(one.title(), List.of(number(one.peer()), number(one.own()))));
     }
   }

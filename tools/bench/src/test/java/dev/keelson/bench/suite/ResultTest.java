@@ -55,6 +55,8 @@ class ResultTest {
     assertThat(ResultText.terminal(three))
         .containsPattern("JVM/etcd +2.50 .*\n +native/etcd +2.00 .*\n +native/JVM +0.80 ")
         .contains("700 / 63 / 900\n  JVM/etcd 1.29  native/etcd 0.09  native/JVM 0.07\n");
+    assertThat(ResultMarkdown.of(ResultJson.of(three)))
+        .contains("is better\n\n| Measurement | etcd | Keelson |\n");
   }
 
   @Test
