@@ -54,7 +54,12 @@ final class SnapshotRestoreCommand implements LocalCommand {
       Flag.on(
           "mark-compacted", "mark all earlier revisions as compacted; requires --bump-revision");
   private static final Flag REVISION =
-      Flag.number("revision", 0, "restore this revision from a backup directory or bucket");
+      new Flag(
+          "revision",
+          "",
+          Flag.Kind.NUMBER,
+          "",
+          "restore this revision from a backup directory or bucket, instead of the newest");
   private static final Flag TIME =
       Flag.text("time", "", "restore to this point in time, such as 2026-12-24T10:00:00Z");
   private static final Flag TIMELINE =

@@ -41,6 +41,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     root.setLevel(Level.INFO);
     // Netty's debug lines describe every buffer and no event of a member.
     context.getLogger("io.netty").setLevel(Level.INFO);
+    // It warns on a host with only a loopback interface, although random channel IDs are fine.
+    context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     // Those of gRPC have every frame: passwords, tokens and values.
     context.getLogger("io.grpc").setLevel(Level.INFO);
     // Those of the AWS SDK tell with what requests are signed.
