@@ -6,13 +6,20 @@ import dev.keelson.tls.CertificateFiles;
 import dev.keelson.tls.TlsException;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * {@code keelson certificates}: makes what a cluster with TLS needs where there is no authority.
@@ -47,7 +54,7 @@ final class CertificatesCommand {
       return ExitCode.OK;
     }
     try {
-      return make(args, out);
+      return make(args, out, err);
     } catch (IllegalArgumentException e) {
       err.println(Escaped.message("keelson certificates: " + e.getMessage()));
       return ExitCode.USAGE;
@@ -57,7 +64,8 @@ final class CertificatesCommand {
     }
   }
 
-  private static int make(List<String> args, PrintStream out) throws IOException, TlsException {
+  private static int make(List<String> args, PrintStream out, PrintStream err)
+      throws IOException, TlsException {
     if (args.size() < 2) {
       throw new IllegalArgumentException(
           "expected a directory and at least one member; see --help");
@@ -66,11 +74,43 @@ final class CertificatesCommand {
     var members = args.stream().skip(1).map(CertificatesCommand::member).toList();
     var certificates = CertificateDirectory.open(directory, Instant.now());
     for (Member member : members) {
-      tell(out, certificates.member(member.name(), member.hosts()));
+      var files = certificates.member(member.name(), member.hosts());
+      tell(out, files);
+      var missing = missingHosts(files.certificate(), member.hosts());
+      if (!missing.isEmpty()) {
+        err.println(
+            Escaped.message(
+                "Warning: kept %s, which does not list %s. Delete it and its key to issue a new one."
+                    .formatted(files.certificate(), String.join(", ", missing))));
+      }
     }
     tell(out, certificates.client());
     out.println(certificates.authority());
     return ExitCode.OK;
+  }
+
+  private static List<String> missingHosts(Path certificate, List<String> hosts)
+      throws IOException {
+    try (var in = Files.newInputStream(certificate)) {
+      var parsed =
+          (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+      var listed =
+          Stream.ofNullable(parsed.getSubjectAlternativeNames())
+              .flatMap(Collection::stream)
+              .map(name -> normalized(name.get(1).toString()))
+              .toList();
+      return hosts.stream().filter(host -> !listed.contains(normalized(host))).toList();
+    } catch (CertificateException e) {
+      throw new IOException("failed to read " + certificate + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static String normalized(String host) {
+    try {
+      return InetAddress.ofLiteral(host).getHostAddress();
+    } catch (IllegalArgumentException e) {
+      return host.toLowerCase(Locale.ROOT);
+    }
   }
 
   private static void tell(PrintStream out, CertificateFiles files) {

@@ -41,6 +41,18 @@ class CertificatesCommandTest {
     assertThat(made.resolve("m3.key")).exists();
   }
 
+  @Test
+  void existingCertificateThatLacksAHostIsReported() {
+    run(scratch.toString(), "m1=10.0.0.1,fd00::1,M1.example");
+    run(scratch.toString(), "m1=fd00:0::1,m1.EXAMPLE");
+    assertThat(said.toString(StandardCharsets.UTF_8)).doesNotContain("Warning");
+
+    assertThat(run(scratch.toString(), "m1=10.0.0.1,10.0.0.4")).isZero();
+
+    assertThat(said.toString(StandardCharsets.UTF_8))
+        .contains("m1.crt, which does not list 10.0.0.4. Delete");
+  }
+
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
