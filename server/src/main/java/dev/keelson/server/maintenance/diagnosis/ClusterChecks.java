@@ -138,7 +138,13 @@ final class ClusterChecks {
   private Optional<String> featureLevelLag() {
     int supported = featureLevel("member");
     int agreed = featureLevel("cluster");
-    return agreed < supported
+    // A new or restored cluster raises its level only after its first election.
+    boolean hasLeader =
+        cluster
+            .probes()
+            .flatMap(probe -> probe.status().stream())
+            .anyMatch(status -> status.getLeader() != 0);
+    return hasLeader && agreed < supported
         ? Optional.of(
             "the feature level is %d instead of %d until all members have run the new build"
                 .formatted(agreed, supported))

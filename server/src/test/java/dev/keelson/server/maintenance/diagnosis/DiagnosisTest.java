@@ -408,6 +408,15 @@ class DiagnosisTest {
   }
 
   @Test
+  void featureLevelIsNotReportedWithoutALeaderToRaiseIt() {
+    var pages = pages("", "keelson_feature_level{scope=\"member\"} 1.0");
+
+    assertThat(diagnose(probe(1, pages, StatusResponse.Builder::clearLeader)))
+        .extracting(Finding::problem)
+        .noneMatch(problem -> problem.contains("upgrade"));
+  }
+
+  @Test
   void pastBackupFailuresCountOnlyOnBuildsThatCannotReportTheirEnd() {
     String failed = "keelson_backup_failures_total 2.0\n";
     String since = failed + "keelson_backup_failing_since_timestamp_seconds ";
