@@ -73,7 +73,7 @@ final class HeldProposals {
 
   /** A snapshot replaces entries that this member will never see. */
   void snapshotArrived() {
-    forwarded.replaceAll((_, known) -> new Forwarded(known.proposal, known.term, true));
+    forwarded.replaceAll((id, known) -> new Forwarded(known.proposal, known.term, true));
   }
 
   /**
