@@ -41,7 +41,7 @@ record LeaseAccess(Access access, LinearizableReads reads) {
 
   /**
    * Continues if the client may renew the lease, by the keys that it has now. A member that is
-   * behind or has lost its leader uses the keys that it has, as etcd does, so that its disk cannot
+   * behind or gets no read index uses the keys that it has, as etcd does, so that its disk cannot
    * expire a lease.
    *
    * @param refused is told why it may not

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * Proposals that wait for a leader or for a connection to it, and those that were forwarded and may
@@ -25,7 +24,17 @@ final class HeldProposals {
   /** Of those that could not be sent: when their clients hear of it, if there is a leader. */
   private final Map<Long, Long> unreachableUntil = new HashMap<>();
 
-  private record Forwarded(Proposal proposal, long term, boolean mayBeInSnapshot) {}
+  private static final class Forwarded {
+    final Proposal proposal;
+    final long term;
+    boolean mayBeInSnapshot;
+    boolean wasRefused;
+
+    Forwarded(Proposal proposal, long term) {
+      this.proposal = proposal;
+      this.term = term;
+    }
+  }
 
   private record Refused(long id, long term, long giveUpNanos) {}
 
@@ -56,7 +65,7 @@ final class HeldProposals {
   void forwarded(List<Proposal> proposals, long term) {
     for (var proposal : proposals) {
       pending.forwarded(proposal.id(), term);
-      forwarded.put(proposal.id(), new Forwarded(proposal, term, false));
+      forwarded.put(proposal.id(), new Forwarded(proposal, term));
     }
   }
 
@@ -73,7 +82,15 @@ final class HeldProposals {
 
   /** A snapshot replaces entries that this member will never see. */
   void snapshotArrived() {
-    forwarded.replaceAll((id, known) -> new Forwarded(known.proposal, known.term, true));
+    forwarded.values().forEach(known -> known.mayBeInSnapshot = true);
+  }
+
+  /** A planned transfer loses no command, even if no client waits for it. */
+  void markRefused(long id) {
+    var known = forwarded.get(id);
+    if (known != null) {
+      known.wasRefused = true;
+    }
   }
 
   /**
@@ -81,13 +98,12 @@ final class HeldProposals {
    * so an older one that has no result by now will never be committed.
    */
   void termApplied(long term) {
-    var refusedIds = refused.stream().map(Refused::id).collect(Collectors.toSet());
     for (var known : List.copyOf(forwarded.values())) {
       if (known.term >= term) {
         continue;
       }
       long id = known.proposal.id();
-      if (!known.mayBeInSnapshot && (refusedIds.contains(id) || pending.allowsResend(id))) {
+      if (!known.mayBeInSnapshot && (known.wasRefused || pending.allowsResend(id))) {
         unreachableUntil.remove(id);
         hold(known.proposal);
       } else {

@@ -235,6 +235,9 @@ public final class ReplicaLoop implements AutoCloseable {
   private Message withoutStaleRejections(Message message) {
     if (message
         instanceof Message.ForwardRejected(var from, var to, var term, var ids, var reason)) {
+      if (reason == Effect.ProposalRejection.TRANSFERRING) {
+        ids.forEach(held::markRefused);
+      }
       // A former leader refuses late proposals in its current term.
       boolean isLate = term == status.term() && status.hasLeader() && from != status.leaderId();
       var current = ids.stream().filter(id -> !isLate && pending.isProposedIn(id, term)).toList();
@@ -376,8 +379,7 @@ public final class ReplicaLoop implements AutoCloseable {
     var before = status;
     status = output.status();
     inbox.publish(status);
-    boolean expectsSuccessor = status.term() > before.term() || input instanceof Input.StepDown;
-    var interrupted = execute(output, expectsSuccessor);
+    var interrupted = execute(output, status.term() > before.term());
     StatusLog.changed(before, status);
     measures.changed(before, status);
     boolean sameLeader = before.leaderId() == status.leaderId() && before.term() == status.term();
@@ -391,7 +393,7 @@ public final class ReplicaLoop implements AutoCloseable {
   }
 
   /** Returns the reads to repeat with the next leader: a transfer must not fail them. */
-  private List<Long> execute(Output output, boolean expectsSuccessor) {
+  private List<Long> execute(Output output, boolean isNewTerm) {
     var interrupted = new ArrayList<Long>(0);
     for (var effect : output.effects()) {
       switch (effect) {
@@ -417,7 +419,7 @@ public final class ReplicaLoop implements AutoCloseable {
           reads.applied(appliedSeen);
         }
         case Effect.FailRead(var readId, var reason) -> {
-          if (expectsSuccessor && reason == Effect.ReadFailure.LEADER_CHANGED) {
+          if (isNewTerm && reason == Effect.ReadFailure.LEADER_CHANGED) {
             interrupted.add(readId);
           } else {
             reads.fail(readId, errorOf(reason));

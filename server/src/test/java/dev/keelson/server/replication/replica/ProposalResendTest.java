@@ -62,10 +62,14 @@ class ProposalResendTest {
     assertThat(results).isEmpty();
   }
 
-  @Test
-  void writeThatATransferRefusedIsResent() {
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void writeThatATransferRefusedIsResent(long refusalTerm) {
     hasClient = false;
-    reject(ProposalRejection.TRANSFERRING);
+    replica.receive(
+        new Message.ForwardRejected(
+            2, 1, refusalTerm, List.of(id), ProposalRejection.TRANSFERRING));
+    replica.ticks(2);
     assertThat(forwards()).hasSize(1);
 
     commitNextTerm(LogPosition.ZERO);

@@ -185,21 +185,15 @@ final class ReplicaLoopTest {
 
   @Test
   @Tag("DK-hang")
-  void leaderThatStepsDownRepeatsItsReadsWithItsSuccessor() {
+  void stalledLeaderFailsItsReadsSoThatTheyMoveToItsSuccessor() {
     replica.leading();
     replica.inbox.awaitReadIndex(reads::add);
     replica.round(0);
+
     replica.diskIsBusyFor(2 * ELECTION_NANOS);
     replica.ticks(3);
-    assertThat(reads).isEmpty();
 
-    replica.receive(new Message.Heartbeat(2, 1, 2, 0, 0));
-    replica.round(0);
-    long id = replica.sent(Message.ReadIndexRequest.class).getLast().readId();
-    replica.receive(new Message.ReadIndexResponse(2, 1, 2, id, 1));
-    replica.round(0);
-
-    assertThat(reads).containsExactly(new Outcome.Success<>(1L));
+    assertThat(reads).containsExactly(new Outcome.Failure<>(EtcdError.LEADER_CHANGED));
   }
 
   @Test
