@@ -175,7 +175,9 @@ chart() {
 libraries() {
   local jar
   tar -xf "$name-maven.tar.gz"
-  for jar in "$name-maven"/dev/keelson/*/*/*-"$version".jar; do
+  # The file names of a snapshot version have a timestamp.
+  for jar in "$name-maven"/dev/keelson/*/"$version"/*.jar; do
+    [[ $jar != *-sources.jar && $jar != *-javadoc.jar ]] || continue
     [ -s "${jar%.jar}-sources.jar" ] || fail "${jar##*/} lacks its sources"
     [[ -s ${jar%.jar}-javadoc.jar || $(unzip -Z1 "$jar") != *.class* ]] || fail "${jar##*/} lacks its Javadoc"
   done
