@@ -159,6 +159,16 @@ install_built() {
   }
 }
 
+# A deployed snapshot has a timestamp in its file names, and one in a local repository does not.
+install_packaged() {
+  local file
+  cp -R "$packaged/." "$repository" || return
+  for file in "$repository"/dev/keelson/*/*-SNAPSHOT/*; do
+    [[ $file =~ -[0-9]{8}\.[0-9]{6}-[0-9]+ ]] || continue
+    mv "$file" "${file/"${BASH_REMATCH[0]}"/-SNAPSHOT}" || return
+  done
+}
+
 install_libraries() {
   # Reuse Maven's downloads, but not earlier builds of Keelson.
   if [ -d "$HOME/.m2/repository" ]; then
@@ -168,7 +178,7 @@ install_libraries() {
     rm -rf "$repository/dev/keelson"
   fi
   if [ -n "$packaged" ]; then
-    cp -R "$packaged/." "$repository"
+    install_packaged
     return
   fi
   if $built; then
