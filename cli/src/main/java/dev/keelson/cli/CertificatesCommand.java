@@ -80,7 +80,7 @@ final class CertificatesCommand {
       if (!missing.isEmpty()) {
         err.println(
             Escaped.message(
-                "Warning: kept %s, which does not list %s. Delete it and its key to issue a new one."
+                "Warning: kept %s, which does not list %s. Delete it and its key to reissue it."
                     .formatted(files.certificate(), String.join(", ", missing))));
       }
     }
