@@ -28,6 +28,7 @@ final class SavedStream {
   private final List<ChangesFile> changes;
   private final Set<Integer> numbers;
   private PartHead identity = PartHead.getDefaultInstance();
+  private boolean mayHaveParts;
   private final Map<ChangesFile, ChangesScan> scans = new TreeMap<>(ChangesFile.ORDER);
 
   /** How many files at each end of a stream are searched for its timeline. */
@@ -149,7 +150,16 @@ final class SavedStream {
         }
         searched++;
       }
+      mayHaveParts |= searched > 0;
     }
+  }
+
+  /**
+   * Whether all change files are missing, empty or corrupt from their start. Their names do not
+   * identify a cluster, because copies of a disk have the same ID.
+   */
+  boolean isBlank() {
+    return !mayHaveParts;
   }
 
   /** A head that names the timeline; empty in a stream of an earlier release. */

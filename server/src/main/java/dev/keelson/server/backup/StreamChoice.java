@@ -131,7 +131,7 @@ final class StreamChoice {
     var found = new ArrayList<End>();
     for (SavedStream stream : timeline.streams()) {
       try {
-        if (!stream.changes().isEmpty() && !Timelines.isOrphan(stream)) {
+        if (!stream.isBlank() && !Timelines.isOrphan(stream)) {
           found.add(
               new End(
                   stream,
@@ -229,9 +229,10 @@ final class StreamChoice {
     if (lastUsed.isPresent()) {
       var used = lastUsed.get();
       var left = streams.stream().filter(stream -> stream.id().equals(used.id())).findAny();
-      if (left.isPresent() && left.get().changes().isEmpty()) {
+      if (left.isPresent() && left.get().isBlank() && !left.get().backups().isEmpty()) {
+        int number = left.get().changes().stream().mapToInt(ChangesFile::number).max().orElse(0);
         return new ChangeStream(
-            context, used.id(), left.get().backups().getLast().revision(), 0, used.lastHead());
+            context, used.id(), left.get().backups().getLast().revision(), number, used.lastHead());
       }
     }
     if (streams.stream().anyMatch(StreamChoice::isEncrypted)) {

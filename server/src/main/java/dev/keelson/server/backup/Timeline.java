@@ -135,9 +135,14 @@ final class Timeline {
             id(),
             begin.revision(),
             end.revision(),
-            begin.time(),
-            end.time(),
+            timeOf(begin),
+            timeOf(end),
             String.join(", ", origin));
+  }
+
+  /** The name of an empty change file has a revision, but no time. */
+  private static String timeOf(Moment moment) {
+    return moment.beforeEpochSeconds() == 0 ? "unknown" : moment.time().toString();
   }
 
   private String origin() {
@@ -150,7 +155,9 @@ final class Timeline {
       case DISK_COPY ->
           "split from its parent by a disk copy" + (fork > 0 ? " after revision " + fork : "");
       case UNVERIFIED -> "may not continue its parent";
-      case UNKNOWN, UNRECOGNIZED -> "started by an earlier release";
+      case UNKNOWN, UNRECOGNIZED ->
+          "started by an earlier release"
+              + (streams.getFirst().isBlank() ? ", or its change files are lost" : "");
     };
   }
 

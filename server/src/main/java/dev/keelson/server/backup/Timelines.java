@@ -51,7 +51,7 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
     String id = Timeline.idOf(stream);
     var timeline = find(id);
     // A writer that was killed can leave a file without a part, which shows nothing.
-    boolean isBlank = isOrphan(stream) && stream.end().beforeEpochSeconds() == 0;
+    boolean isBlank = isOrphan(stream) ? stream.end().beforeEpochSeconds() == 0 : stream.isBlank();
     if (timeline.isEmpty() && id.equals(stream.id()) && !isBlank) {
       timeline = predecessorOf(stream);
     }
