@@ -97,7 +97,8 @@ final class SlowMemberRun {
         new Settings(
             seed % 3 == 0 ? 5 : 3,
             Plan.draw(seed).settings().sizes(),
-            new Settings.Speeds(MILLI / 2, MILLI, 50_000, 0, 0),
+            // One delay in 100 is 40 times longer, and must rarely reach FAST.
+            new Settings.Speeds(MILLI / 4, MILLI / 4, 50_000, 0, 0),
             Map.of(),
             new Settings.Load(3, 0, 0, 0, 100 * MILLI, 0, 0, 0, 0, 0, 0, 0, 0),
             Settings.Tasks.ONLY_NEEDED,
