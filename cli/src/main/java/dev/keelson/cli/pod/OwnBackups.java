@@ -178,8 +178,17 @@ record OwnBackups(Pods pods, String location, List<SavedTimeline> timelines) {
 
   private boolean isSuperseded(Cluster cluster) {
     return timelines.stream()
+        .filter(timeline -> timeline.clusterId() != 0 || !hasChildIn(timeline, cluster))
         .map(this::clusterOf)
         .anyMatch(other -> !other.equals(cluster) && other.generation() >= cluster.generation());
+  }
+
+  private boolean hasChildIn(SavedTimeline parent, Cluster cluster) {
+    return timelines.stream()
+        .anyMatch(
+            child ->
+                child.clusterId() == cluster.id()
+                    && child.parent().equals(Optional.of(parent.id())));
   }
 
   private int newestGeneration() {

@@ -68,6 +68,14 @@ class RestoreRulesTest {
   }
 
   @Test
+  void parentWithoutReadableChangeFilesDoesNotSupersedeItsCluster() throws IOException {
+    var cluster = PODS.cluster(PODS.fixedId(0) + (1L << 32));
+    var backups = backups(timeline("a", "", 0, ""), timeline("b", "a", cluster.id(), ""));
+    backups.requireNotSuperseded(cluster);
+    assertThat(backups.source(settings(1), cluster).timeline()).contains("b");
+  }
+
+  @Test
   void rollbackNeverStartsARestore() throws IOException {
     var gate = new RestoreGate(settings(1, OTHER, "rollback=true"), settings(0));
     assertThatThrownBy(() -> gate.startsRestore(cluster(0))).hasMessageContaining("has not run");

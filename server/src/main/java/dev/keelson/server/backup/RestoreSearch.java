@@ -55,7 +55,25 @@ final class RestoreSearch {
               "restoring the only timeline that had begun by then, " + timeline.describe(),
               true));
     }
+    if (request.wanted() instanceof Wanted.Newest && !timeline.isUnidentified()) {
+      search.checkNothingFollows(timelines, timeline);
+    }
     return search.openWithAncestors(timelines, timeline);
+  }
+
+  /** Only warns of backups from other disks, which must not block this cluster's restore. */
+  private void checkNothingFollows(Timelines timelines, Timeline timeline) throws IOException {
+    for (SavedStream later : timelines.unidentifiedAfter(timeline)) {
+      String finding =
+          "has backups up to revision %d that may continue timeline %s, but their change files are missing or corrupt"
+              .formatted(later.end().revision(), timeline.id());
+      if (timeline.streams().stream().anyMatch(later::sharesWriterWith)) {
+        throw timelines.choose(
+            "%s. To ignore them, add --revision=%d. They are listed as timeline %s"
+                .formatted(finding, timeline.end().revision(), later.id()));
+      }
+      warnings.add(new Problem("", opener.place() + " " + finding, true));
+    }
   }
 
   /** What happened before a timeline began is in its ancestors. */

@@ -28,7 +28,7 @@ final class SavedStream {
   private final List<ChangesFile> changes;
   private final Set<Integer> numbers;
   private PartHead identity = PartHead.getDefaultInstance();
-  private boolean mayHaveParts;
+  private boolean hasParts;
   private final Map<ChangesFile, ChangesScan> scans = new TreeMap<>(ChangesFile.ORDER);
 
   /** How many files at each end of a stream are searched for its timeline. */
@@ -144,22 +144,22 @@ final class SavedStream {
         var first = PartReader.firstHead(place, file);
         first.filter(PartHead::hasTimeline).ifPresent(head -> identity = head);
         searched += first.isPresent() ? 1 : 0;
+        hasParts |= first.isPresent();
       } catch (IOException e) {
         if (mustRead.test(file.writer())) {
           throw e;
         }
         searched++;
       }
-      mayHaveParts |= searched > 0;
     }
   }
 
   /**
-   * Whether all change files are missing, empty or corrupt from their start. Their names do not
-   * identify a cluster, because copies of a disk have the same ID.
+   * Whether all change files are missing, empty, unreadable or corrupt from their start. Their
+   * names do not identify a cluster, because copies of a disk have the same ID.
    */
   boolean isBlank() {
-    return !mayHaveParts;
+    return !hasParts;
   }
 
   /** A head that names the timeline; empty in a stream of an earlier release. */
@@ -194,6 +194,10 @@ final class SavedStream {
         .map(ChangesFile::writer)
         .filter(writer -> writer != 0)
         .collect(Collectors.toSet());
+  }
+
+  boolean sharesWriterWith(SavedStream other) {
+    return writers().stream().anyMatch(other.writers()::contains);
   }
 
   /** Whether the file that was written just before this one is there. */

@@ -7,6 +7,7 @@ import dev.keelson.api.timeline.TimelineInfo;
 import dev.keelson.api.timeline.TimelineInfo.Cause;
 import dev.keelson.server.state.timeline.StoreTimeline;
 import dev.keelson.server.state.timeline.StoreTimeline.Relation;
+import dev.keelson.storage.mvcc.StoreContent;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -71,6 +72,12 @@ final class StreamChoice {
       return Optional.empty();
     }
     var own = ownTimeline(store);
+    if (own.isPresent() || hasCaughtUp) {
+      var reclaimed = reclaim(own);
+      if (reclaimed.isPresent()) {
+        return reclaimed;
+      }
+    }
     if (own.isPresent()) {
       var resumed = resume(own.get());
       return Optional.of(resumed.isPresent() ? resumed.get() : beginStream(own.get()));
@@ -80,6 +87,33 @@ final class StreamChoice {
       return open();
     }
     return hasCaughtUp || barrier.isEmpty() ? Optional.of(beginTimeline(store)) : Optional.empty();
+  }
+
+  /** Continues this process's stream if its change files are lost, which identifies its backups. */
+  private Optional<ChangeStream> reclaim(Optional<Timeline> own) throws IOException {
+    var found =
+        lastUsed.flatMap(used -> timelines.find(used.id())).filter(Timeline::isUnidentified);
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    var head = lastUsed.orElseThrow().lastHead();
+    if (own.isPresent()
+        && (!own.get().hasId(head.getTimeline().getId())
+            || lastHeadOf(own.get()).getStreamNumber() >= head.getStreamNumber())) {
+      return Optional.empty();
+    }
+    var stream = found.get().streams().getFirst();
+    // If this leaves a gap, RestorabilityCheck asks for a full backup.
+    long revision =
+        Math.max(
+            stream.backups().getLast().revision(),
+            context.store().read(StoreContent::completeFromRevision) - 1);
+    int number = 0;
+    for (ChangesFile file : stream.changes()) {
+      revision = Math.max(revision, file.after());
+      number = Math.max(number, file.number());
+    }
+    return Optional.of(new ChangeStream(context, stream.id(), revision, number, head));
   }
 
   /** The stream of this cluster's newest backup, if it can be continued. */
@@ -117,9 +151,11 @@ final class StreamChoice {
   }
 
   private boolean hasKnownWriter(Timeline timeline) {
-    return timeline.streams().stream()
-        .flatMap(stream -> stream.writers().stream())
-        .anyMatch(context.source().disks()::isKnown);
+    return timeline.streams().stream().anyMatch(this::hasKnownWriter);
+  }
+
+  private boolean hasKnownWriter(SavedStream stream) {
+    return stream.writers().stream().anyMatch(context.source().disks()::isKnown);
   }
 
   /** In the order of the log. */
@@ -149,7 +185,8 @@ final class StreamChoice {
   }
 
   private boolean isIncluded(End end, StoreTimeline store) throws IOException {
-    var head = end.saved.head();
+    // If no part is whole, the head of one may still be readable.
+    var head = end.saved.head().getRevision() > 0 ? end.saved.head() : end.stream.identity();
     var relation = head.hasPoint() ? store.relationOf(head.getPoint()) : Relation.UNKNOWN;
     if (relation != Relation.UNKNOWN) {
       return relation == Relation.INCLUDED && !store.precedesOrigin(head.getPoint());
@@ -178,7 +215,9 @@ final class StreamChoice {
   /** Empty after a change of keys: the new keys alone must be able to restore what follows. */
   private Optional<ChangeStream> resume(Timeline timeline) throws IOException {
     var saved = endsOf(timeline);
-    if (saved.getLast().saved.head().getRecipientsId() != 0) {
+    if (saved.getLast().saved.head().getRecipientsId() != 0
+        || timelines.unidentifiedAfter(timeline).stream()
+            .anyMatch(stream -> hasKnownWriter(stream) && isEncrypted(stream))) {
       requireEncryption();
     }
     var previous = lastHeadOf(timeline);
@@ -226,15 +265,6 @@ final class StreamChoice {
   private ChangeStream beginTimeline(StoreTimeline store) throws IOException {
     var streams =
         timelines.all().stream().flatMap(timeline -> timeline.streams().stream()).toList();
-    if (lastUsed.isPresent()) {
-      var used = lastUsed.get();
-      var left = streams.stream().filter(stream -> stream.id().equals(used.id())).findAny();
-      if (left.isPresent() && left.get().isBlank() && !left.get().backups().isEmpty()) {
-        int number = left.get().changes().stream().mapToInt(ChangesFile::number).max().orElse(0);
-        return new ChangeStream(
-            context, used.id(), left.get().backups().getLast().revision(), number, used.lastHead());
-      }
-    }
     if (streams.stream().anyMatch(StreamChoice::isEncrypted)) {
       requireEncryption();
     }
@@ -303,7 +333,9 @@ final class StreamChoice {
         info.setCause(Cause.UNVERIFIED);
       }
     }
-    return info.getId().isEmpty()
+    boolean mayBeTaken =
+        timelines.all().stream().anyMatch(other -> other.isUnidentified() && hasKnownWriter(other));
+    return info.getId().isEmpty() || mayBeTaken
         ? info.setId(StoreTimeline.idOf(context.source().random().nextLong()))
         : info;
   }

@@ -51,6 +51,11 @@ final class Timeline {
         .orElse(TimelineInfo.getDefaultInstance());
   }
 
+  /** Whether it consists of full backups without a readable change file. */
+  boolean isUnidentified() {
+    return streams.stream().allMatch(SavedStream::isBlank);
+  }
+
   List<SavedStream> streams() {
     return streams;
   }
@@ -157,7 +162,7 @@ final class Timeline {
       case UNVERIFIED -> "may not continue its parent";
       case UNKNOWN, UNRECOGNIZED ->
           "started by an earlier release"
-              + (streams.getFirst().isBlank() ? ", or its change files are lost" : "");
+              + (isUnidentified() ? ", or its change files are lost" : "");
     };
   }
 

@@ -2,7 +2,6 @@ package dev.keelson.server.backup;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,7 +81,7 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
       boolean isRelated =
           (isOrphan(next) && timeline.info().getId().isEmpty())
               || timeline.streams().stream()
-                  .anyMatch(stream -> !Collections.disjoint(stream.writers(), next.writers()));
+                  .anyMatch(stream -> !stream.isBlank() && stream.sharesWriterWith(next));
       if (isRelated && timeline.end().revision() <= firstRevision(next)) {
         return Optional.of(timeline);
       }
@@ -99,6 +98,20 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
     return find(streamId).stream()
         .flatMap(timeline -> timeline.streams().stream())
         .anyMatch(stream -> !stream.backups().isEmpty());
+  }
+
+  /** The backups without a recorded timeline that may be the continuation of this one. */
+  List<SavedStream> unidentifiedAfter(Timeline timeline) throws IOException {
+    var found = new ArrayList<SavedStream>();
+    for (Timeline other : all) {
+      if (other.isUnidentified()
+          && !other.equals(timeline)
+          && !other.hasId(timeline.info().getParent())
+          && other.end().revision() >= timeline.end().revision()) {
+        found.add(other.streams().getFirst());
+      }
+    }
+    return found;
   }
 
   /** Empty if the location does not hold it. */

@@ -10,8 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,65 +161,6 @@ class BackupRepairTest {
     member.runAfter(60);
 
     assertThat(member.files("keelson-")).hasSize(backups + 1);
-  }
-
-  @Test
-  void streamWithoutAReadablePartIsNotAddedToAnotherTimelineOfItsDisk() throws IOException {
-    var copy = startDiskCopy();
-    var before = timelines();
-    assertThat(before).hasSize(2);
-
-    corruptHeaders(copy);
-    assertThat(timelines()).hasSize(2);
-    assertThat(newestRevision(before.getFirst())).isEqualTo(7);
-
-    copy.leadsInTerm++;
-    copy.put("key", "later");
-    copy.runAfter(60);
-    assertThat(timelines()).isEqualTo(before);
-    assertThat(newestRevision(before.getFirst())).isEqualTo(7);
-    assertThat(newestRevision(before.getLast())).isEqualTo(11);
-  }
-
-  @Test
-  void diskCopyDoesNotContinueAStreamWithoutAReadablePart() throws IOException {
-    corruptHeaders(member);
-
-    assertThat(startDiskCopy().backups().stream())
-        .isNotEmpty()
-        .isNotEqualTo(member.backups().stream());
-  }
-
-  /** Has the disk ID of the member, but other data, at revision 10. */
-  private BackupMember startDiskCopy() {
-    var copy = new BackupMember(11, directory, new ManualClock(100 * BackupMember.SECOND));
-    for (int i = 0; i < 9; i++) {
-      copy.put("key", "other");
-    }
-    copy.runAfter(0);
-    return copy;
-  }
-
-  private void corruptHeaders(BackupMember writer) throws IOException {
-    for (String name : writer.files("changes-" + writer.backups().stream())) {
-      byte[] content = Files.readAllBytes(directory.resolve(name));
-      content[0] ^= 1;
-      Files.write(directory.resolve(name), content);
-    }
-  }
-
-  private List<String> timelines() throws IOException {
-    try (var place = new BackupDirectory(new PosixDisk(), directory)) {
-      return SavedTimeline.list(place).stream().map(SavedTimeline::id).toList();
-    }
-  }
-
-  private long newestRevision(String timeline) throws IOException {
-    var request = new SavedStore.Request(new Wanted.Newest(), Optional.of(timeline), false);
-    try (var place = new BackupDirectory(new PosixDisk(), directory);
-        var store = SavedStore.open(place, request, place)) {
-      return store.revision();
-    }
   }
 
   @Test
