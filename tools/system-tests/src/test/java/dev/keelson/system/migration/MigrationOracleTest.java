@@ -153,15 +153,26 @@ class MigrationOracleTest {
       clients.noteRestart();
       LockSupport.parkNanos(random.nextLong(1_000_000_000));
     }
-    if (random.nextBoolean()) {
+    boolean losesNewMember = random.nextBoolean();
+    if (losesNewMember) {
       keelson.member(random.nextInt(3)).kill();
       clients.noteRestart();
     }
+    String[] flags = {"--cut-over"};
     if (killedAt < 3) {
       var refused = migrate(etcd, keelson, "--cut-over");
       assertThat(refused.awaitExit()).as(refused.logTail()).isOne();
       assertThat(refused.logText()).contains("add --old-cluster-stopped");
-      migrate = migrate(etcd, keelson, "--cut-over", "--old-cluster-stopped");
+      flags = new String[] {"--cut-over", "--old-cluster-stopped"};
+      migrate = migrate(etcd, keelson, flags);
+    }
+    // A command that was not killed may have checked the addresses before the member was lost.
+    if (losesNewMember && (killedAt < 3 || migrate.awaitExit() != 0)) {
+      assertThat(migrate.awaitExit()).as(migrate.logTail()).isOne();
+      assertThat(migrate.logText())
+          .containsPattern("the cut-over is complete, but .* is not running");
+      keelson.startAll();
+      migrate = migrate(etcd, keelson, flags);
     }
     assertThat(migrate.awaitExit()).as(migrate.logTail()).isZero();
     keelson.startAll();
