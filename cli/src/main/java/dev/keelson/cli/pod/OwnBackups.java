@@ -176,19 +176,12 @@ record OwnBackups(Pods pods, String location, List<SavedTimeline> timelines) {
             && cluster.id() == pods.fixedId(cluster.generation()));
   }
 
+  /** Of backups without change files, only the folder shows a generation. */
   private boolean isSuperseded(Cluster cluster) {
     return timelines.stream()
-        .filter(timeline -> timeline.clusterId() != 0 || !hasChildIn(timeline, cluster))
+        .filter(timeline -> !timeline.unidentified() || !timeline.folder().isEmpty())
         .map(this::clusterOf)
         .anyMatch(other -> !other.equals(cluster) && other.generation() >= cluster.generation());
-  }
-
-  private boolean hasChildIn(SavedTimeline parent, Cluster cluster) {
-    return timelines.stream()
-        .anyMatch(
-            child ->
-                child.clusterId() == cluster.id()
-                    && child.parent().equals(Optional.of(parent.id())));
   }
 
   private int newestGeneration() {

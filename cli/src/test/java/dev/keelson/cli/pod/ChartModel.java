@@ -99,7 +99,8 @@ final class ChartModel {
     int generation = random.nextInt(3);
     for (int i = 0; hasBackups && i <= generation; i++) {
       timelines.add(
-          new SavedTimeline("old" + i, Optional.empty(), 0, i == 0 ? "" : "restore-" + i, ""));
+          new SavedTimeline(
+              "old" + i, Optional.empty(), 0, i == 0 ? "" : "restore-" + i, "", false));
     }
     newest = new Cluster(PODS.fixedId(generation), generation);
     var table = new MemberTable(newest.id(), List.of());
@@ -448,7 +449,7 @@ final class ChartModel {
     pod.published = plan(0, pod).state();
     if (hasBackups) {
       var parent = staged.source.flatMap(OwnBackups.Source::timeline);
-      timelines.add(new SavedTimeline("new" + lastId, parent, newest.id(), "", ""));
+      timelines.add(new SavedTimeline("new" + lastId, parent, newest.id(), "", "", false));
     }
   }
 

@@ -21,7 +21,12 @@ class RestoreRulesTest {
 
   private static SavedTimeline timeline(String id, String parent, long clusterId, String folder) {
     return new SavedTimeline(
-        id, Optional.of(parent).filter(text -> !text.isEmpty()), clusterId, folder, "line " + id);
+        id,
+        Optional.of(parent).filter(text -> !text.isEmpty()),
+        clusterId,
+        folder,
+        "line " + id,
+        false);
   }
 
   private static OwnBackups backups(SavedTimeline... timelines) {
@@ -68,9 +73,12 @@ class RestoreRulesTest {
   }
 
   @Test
-  void parentWithoutReadableChangeFilesDoesNotSupersedeItsCluster() throws IOException {
+  void backupsWithoutReadableChangeFilesSupersedeNoCluster() throws IOException {
     var cluster = PODS.cluster(PODS.fixedId(0) + (1L << 32));
-    var backups = backups(timeline("a", "", 0, ""), timeline("b", "a", cluster.id(), ""));
+    var backups =
+        backups(
+            new SavedTimeline("a", Optional.empty(), 0, "", "", true),
+            timeline("b", "", cluster.id(), ""));
     backups.requireNotSuperseded(cluster);
     assertThat(backups.source(settings(1), cluster).timeline()).contains("b");
   }

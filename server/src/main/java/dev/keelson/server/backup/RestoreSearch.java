@@ -63,11 +63,18 @@ final class RestoreSearch {
 
   /** Only warns of backups from other disks, which must not block this cluster's restore. */
   private void checkNothingFollows(Timelines timelines, Timeline timeline) throws IOException {
-    for (SavedStream later : timelines.unidentifiedAfter(timeline)) {
+    for (Timeline later : timelines.unidentifiedAfter(timeline)) {
+      var first = later.streams().getFirst();
+      long revision = later.end().revision();
+      String cause =
+          first.problems().stream()
+              .map(Problem::line)
+              .findFirst()
+              .orElse("their change files are missing or empty");
       String finding =
-          "has backups up to revision %d that may continue timeline %s, but their change files are missing or corrupt"
-              .formatted(later.end().revision(), timeline.id());
-      if (timeline.streams().stream().anyMatch(later::sharesWriterWith)) {
+          "has backups up to revision %d that may continue timeline %s, but %s"
+              .formatted(revision, timeline.id(), cause);
+      if (timeline.streams().stream().anyMatch(first::sharesWriterWith)) {
         throw timelines.choose(
             "%s. To ignore them, add --revision=%d. They are listed as timeline %s"
                 .formatted(finding, timeline.end().revision(), later.id()));

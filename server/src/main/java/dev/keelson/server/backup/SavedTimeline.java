@@ -12,9 +12,15 @@ import java.util.Optional;
  * @param clusterId 0 if only earlier releases have written it
  * @param folder in which it begins; empty for the location itself
  * @param description one line for the operator
+ * @param unidentified whether it has no readable change file, so that its cluster is unknown
  */
 public record SavedTimeline(
-    String id, Optional<String> parent, long clusterId, String folder, String description) {
+    String id,
+    Optional<String> parent,
+    long clusterId,
+    String folder,
+    String description,
+    boolean unidentified) {
 
   /** Lists the timelines of a location. It needs no key. */
   public static List<SavedTimeline> list(BackupPlace place) throws IOException {

@@ -102,6 +102,7 @@ final class StreamChoice {
             || lastHeadOf(own.get()).getStreamNumber() >= head.getStreamNumber())) {
       return Optional.empty();
     }
+    keepEncryptionOf(own.orElse(found.get()));
     var stream = found.get().streams().getFirst();
     // If this leaves a gap, RestorabilityCheck asks for a full backup.
     long revision =
@@ -215,11 +216,7 @@ final class StreamChoice {
   /** Empty after a change of keys: the new keys alone must be able to restore what follows. */
   private Optional<ChangeStream> resume(Timeline timeline) throws IOException {
     var saved = endsOf(timeline);
-    if (saved.getLast().saved.head().getRecipientsId() != 0
-        || timelines.unidentifiedAfter(timeline).stream()
-            .anyMatch(stream -> hasKnownWriter(stream) && isEncrypted(stream))) {
-      requireEncryption();
-    }
+    keepEncryptionOf(timeline);
     var previous = lastHeadOf(timeline);
     return saved.reversed().stream()
         .filter(end -> !end.stream.backups().isEmpty())
@@ -303,6 +300,22 @@ final class StreamChoice {
   private static boolean isEncrypted(SavedStream stream) {
     return stream.identity().getRecipientsId() != 0
         || stream.backups().stream().anyMatch(BackupFile::encrypted);
+  }
+
+  /** Later backups without a readable change file may belong to the timeline too. */
+  private void keepEncryptionOf(Timeline timeline) throws IOException {
+    var saved = endsOf(timeline);
+    if (!saved.isEmpty() && saved.getLast().saved.head().getRecipientsId() != 0) {
+      requireEncryption();
+    }
+    var related = new ArrayList<>(timelines.unidentifiedAfter(timeline));
+    related.add(timeline);
+    for (Timeline each : related) {
+      var last = each.streams().getLast();
+      if (last.isBlank() && hasKnownWriter(last) && isEncrypted(last)) {
+        requireEncryption();
+      }
+    }
   }
 
   private void requireEncryption() throws IOException {

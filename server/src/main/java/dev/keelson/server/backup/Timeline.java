@@ -162,7 +162,7 @@ final class Timeline {
       case UNVERIFIED -> "may not continue its parent";
       case UNKNOWN, UNRECOGNIZED ->
           "started by an earlier release"
-              + (isUnidentified() ? ", or its change files are lost" : "");
+              + (isUnidentified() ? ", or its change files are missing or unreadable" : "");
     };
   }
 

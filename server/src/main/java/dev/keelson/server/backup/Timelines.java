@@ -50,7 +50,7 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
     String id = Timeline.idOf(stream);
     var timeline = find(id);
     // A writer that was killed can leave a file without a part, which shows nothing.
-    boolean isBlank = isOrphan(stream) ? stream.end().beforeEpochSeconds() == 0 : stream.isBlank();
+    boolean isBlank = isOrphan(stream) && stream.end().beforeEpochSeconds() == 0;
     if (timeline.isEmpty() && id.equals(stream.id()) && !isBlank) {
       timeline = predecessorOf(stream);
     }
@@ -78,10 +78,13 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
    */
   private Optional<Timeline> predecessorOf(SavedStream next) throws IOException {
     for (Timeline timeline : all.reversed()) {
+      boolean isOfEarlierRelease = timeline.info().getId().isEmpty() && !timeline.isUnidentified();
+      if (next.isBlank() && !isOrphan(next) && !isOfEarlierRelease) {
+        continue;
+      }
       boolean isRelated =
           (isOrphan(next) && timeline.info().getId().isEmpty())
-              || timeline.streams().stream()
-                  .anyMatch(stream -> !stream.isBlank() && stream.sharesWriterWith(next));
+              || timeline.streams().stream().anyMatch(next::sharesWriterWith);
       if (isRelated && timeline.end().revision() <= firstRevision(next)) {
         return Optional.of(timeline);
       }
@@ -101,14 +104,14 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
   }
 
   /** The backups without a recorded timeline that may be the continuation of this one. */
-  List<SavedStream> unidentifiedAfter(Timeline timeline) throws IOException {
-    var found = new ArrayList<SavedStream>();
+  List<Timeline> unidentifiedAfter(Timeline timeline) throws IOException {
+    var found = new ArrayList<Timeline>();
     for (Timeline other : all) {
-      if (other.isUnidentified()
+      if (other.streams().getFirst().isBlank()
           && !other.equals(timeline)
           && !other.hasId(timeline.info().getParent())
           && other.end().revision() >= timeline.end().revision()) {
-        found.add(other.streams().getFirst());
+        found.add(other);
       }
     }
     return found;
@@ -186,6 +189,7 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
         parentOf(timeline).map(Timeline::id),
         timeline.info().getClusterId(),
         timeline.folder(),
-        timeline.describe());
+        timeline.describe(),
+        timeline.isUnidentified());
   }
 }

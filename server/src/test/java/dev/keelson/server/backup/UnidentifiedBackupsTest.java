@@ -3,14 +3,18 @@ package dev.keelson.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.keelson.api.backup.PartContent;
+import dev.keelson.api.backup.PartHead;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.server.config.BackupLocation;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.support.age.Recipients;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +73,10 @@ class UnidentifiedBackupsTest {
                 });
 
     assertThat(Timelines.read(failing, _ -> {}).all()).hasSize(2);
+    var request =
+        new SavedStore.Request(new Wanted.Newest(), Optional.of(timelines().getFirst()), false);
+    assertThatThrownBy(() -> SavedStore.open(failing, request, place))
+        .hasMessageContaining("Input/output error");
   }
 
   @Test
@@ -103,8 +111,9 @@ class UnidentifiedBackupsTest {
     assertThat(newestRevision(before.getFirst())).isEqualTo(member.store.revision());
   }
 
-  @Test
-  void memberWithoutTheKeyWritesNoPlainBackups() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void memberWithoutTheKeyWritesNoPlainBackups(boolean ownFilesAreCorrupt) throws IOException {
     var plain = start("value", 1);
     var key = AgeKey.generate(scratch.resolve("key")).recipients();
     var location = new BackupLocation.Directory(directory);
@@ -113,6 +122,9 @@ class UnidentifiedBackupsTest {
     encrypting.put("key", "value");
     encrypting.runAfter(1);
     corruptHeaders(encrypting.backups().stream());
+    if (ownFilesAreCorrupt) {
+      corruptHeaders(plain.backups().stream());
+    }
     var files = plain.files("");
 
     reopen(plain);
@@ -143,6 +155,30 @@ class UnidentifiedBackupsTest {
       assertThat(second.status().timeline().getId())
           .isNotEqualTo(first.status().timeline().getId());
     }
+  }
+
+  /** Release 0.1.0 can leave such a stream on a full disk. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void streamWithEmptyFilesDoesNotSplitTheHistoryOfAnEarlierRelease(int empty) throws IOException {
+    var member = start("value", 1);
+    var streams = new ArrayList<>(List.of(member.backups().stream()));
+    for (int i = 0; i < 2; i++) {
+      writeAndCompact(member, false);
+      member.runAfter(1);
+      streams.add(member.backups().stream());
+    }
+    for (ChangesFile file : ChangesFile.list(place)) {
+      var head =
+          PartHead.newBuilder().setRevision(file.after()).setBeforeEpochSeconds(member.now());
+      byte[] part = Parts.encode(head.build(), PartContent.getDefaultInstance(), Recipients.NONE);
+      Files.write(
+          directory.resolve(file.name()),
+          file.stream().equals(streams.get(empty)) ? new byte[0] : part);
+    }
+
+    assertThat(streams).doesNotHaveDuplicates();
+    assertThat(timelines()).containsExactly(streams.getFirst());
   }
 
   private static Backups writeAndSave(OperatedCluster cluster, int writes) {
