@@ -12,15 +12,22 @@ import java.nio.file.NoSuchFileException;
  * @param harmless whether this also occurs in normal operation, such as after a crash
  */
 public record Problem(String file, String description, boolean harmless) {
+  private static final String UNREADABLE = "cannot be read";
+
   static Problem unusable(String file, IOException cause) {
     String description =
         switch (cause) {
           case BoltException corrupt -> "is corrupt (" + corrupt.reason() + ")";
           case NoSuchFileException unused -> "does not exist";
-          case AccessDeniedException unused -> "cannot be read (permission denied)";
-          default -> "cannot be read (" + cause.getMessage() + ")";
+          case AccessDeniedException unused -> UNREADABLE + " (permission denied)";
+          default -> UNREADABLE + " (" + cause.getMessage() + ")";
         };
     return new Problem(file, description, false);
+  }
+
+  /** Such a problem may be temporary, and says nothing about the content of the file. */
+  boolean isReadError() {
+    return description.startsWith(UNREADABLE);
   }
 
   /** One line for the operator. */

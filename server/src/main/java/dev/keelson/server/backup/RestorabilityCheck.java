@@ -27,6 +27,9 @@ final class RestorabilityCheck {
   /** The file that still grows is read again at this average rate. */
   private static final long REREAD_BYTES_PER_SECOND = 256 << 10;
 
+  /** Read errors count as damage after this many checks in a row. */
+  private static final int READ_ATTEMPTS = 3;
+
   private final BackupPlace place;
   private final BackupSource source;
   private final Map<ChangesFile, Scanned> scans = new HashMap<>();
@@ -40,6 +43,7 @@ final class RestorabilityCheck {
 
   private long dueNanos;
   private int findingsInARow;
+  private int readErrorsInARow;
   private volatile long checkedEpochSeconds;
   private volatile boolean damaged;
 
@@ -76,6 +80,7 @@ final class RestorabilityCheck {
   /** Starts over, because another member may have written in the meantime. */
   void reset() {
     base = null;
+    readErrorsInARow = 0;
     lastUnneeded = OptionalInt.empty();
     damaged = false;
     checkedEpochSeconds = 0;
@@ -116,12 +121,16 @@ final class RestorabilityCheck {
       lastUnneeded = OptionalInt.empty();
     }
     var problem = check(stream, base, paced, progress);
+    postpone();
+    if (problem.filter(Problem::isReadError).isPresent() && ++readErrorsInARow < READ_ATTEMPTS) {
+      return Optional.empty();
+    }
+    readErrorsInARow = 0;
     damaged = problem.isPresent();
     findingsInARow = damaged ? findingsInARow + 1 : 0;
     if (!damaged) {
       checkedEpochSeconds = source.epochSeconds().getAsLong();
     }
-    postpone();
     return problem;
   }
 
@@ -204,6 +213,7 @@ final class RestorabilityCheck {
       // A writer that is killed truncates its file. The next writer then repeats the lost part.
       var problem = scan.problem(place.filesGrow() && !grows).filter(found -> !found.harmless());
       if (problem.isPresent()) {
+        scans.remove(file);
         return problem;
       }
       reached = grows ? Long.MAX_VALUE : Math.max(reached, scan.end().revision());

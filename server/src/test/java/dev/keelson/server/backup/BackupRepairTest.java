@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +82,32 @@ class BackupRepairTest {
     assertThat(member.restorable().getFirst()).endsWith("-8");
     assertThat(member.backups().status().incomplete()).isFalse();
     assertThat(member.files("keelson-")).as("one repair").isEqualTo(backups);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"changes-,2,1", "changes-,3,2", "keelson-,2,1", "keelson-,3,2"})
+  void onlyALastingReadErrorCausesAFullBackup(String prefix, int errors, int backups)
+      throws IOException {
+    member.runAfter(5);
+    long checked = member.now();
+    Files.setLastModifiedTime(
+        directory.resolve(member.files(prefix).get(prefix.equals("changes-") ? 2 : 0)),
+        FileTime.fromMillis(1));
+    var left = new AtomicInteger(errors);
+    member.beforeCall =
+        method -> {
+          if (method.equals("read") && left.getAndDecrement() > 0) {
+            throw new IOException("503 Service Unavailable");
+          }
+        };
+    member.runAfter(5);
+    assertThat(member.backups().status().checkedEpochSeconds()).isEqualTo(checked);
+
+    for (int i = 0; i < 5; i++) {
+      member.runAfter(5);
+    }
+    assertThat(member.files("keelson-")).hasSize(backups);
+    assertThat(member.backups().status().checkedEpochSeconds()).isEqualTo(member.now());
   }
 
   @Test
