@@ -210,7 +210,7 @@ class UpProcessTest {
     try (var up = KeelsonProcess.start(scratch, "up")) {
       assertThat(up.awaitExit()).isEqualTo(ExitCode.FAILED);
       assertThat(up.lines())
-          .filteredOn(line -> !line.startsWith("still waiting for "))
+          .filteredOn(line -> !line.contains("  still waiting for "))
           .singleElement()
           .asString()
           .startsWith("keelson up: m1 did not start: ")
