@@ -66,7 +66,12 @@ class MigrationOracleTest {
         var keelson = ProcessCluster.prepare(Members.ofThisBuild(), 3, List.of());
         var clients = new MovingClients(etcd.endpoints(), seed)) {
       follow(clients, etcd, keelson);
-      assertThat(doctor(keelson)).contains("is the standby");
+      // On a busy machine, the first request for a new JVM's metrics can time out.
+      assertThat(
+              await()
+                  .atMost(Duration.ofMinutes(2))
+                  .until(() -> doctor(keelson), said -> !said.contains("run doctor again")))
+          .contains("is the standby");
       cutOver(clients, etcd, keelson);
       await()
           .atMost(Duration.ofMinutes(2))
