@@ -79,7 +79,8 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
   private Optional<Timeline> predecessorOf(SavedStream next) throws IOException {
     for (Timeline timeline : all.reversed()) {
       boolean isOfEarlierRelease = timeline.info().getId().isEmpty() && !timeline.isUnidentified();
-      if (next.isBlank() && !isOrphan(next) && !isOfEarlierRelease) {
+      if ((next.isBlank() && !isOrphan(next) && !isOfEarlierRelease)
+          || (timeline.isUnidentified() && next.identity().hasTimeline())) {
         continue;
       }
       boolean isRelated =

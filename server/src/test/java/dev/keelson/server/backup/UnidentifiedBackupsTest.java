@@ -48,6 +48,9 @@ class UnidentifiedBackupsTest {
     assertThat(timelines()).hasSize(2);
     assertThatThrownBy(() -> newestRevision(before.getFirst()))
         .hasMessageContainingAll("up to revision 10", "--revision=7", "--timeline=ID");
+    try (var store = open(before.getFirst(), new Wanted.AtRevision(7))) {
+      assertThat(store.revision()).isEqualTo(7);
+    }
 
     reopen(copy);
     assertThat(timelines()).isEqualTo(before);
@@ -181,6 +184,24 @@ class UnidentifiedBackupsTest {
     assertThat(timelines()).containsExactly(streams.getFirst());
   }
 
+  @Test
+  void upgradedClusterDoesNotAdoptTheBackupsOfItsDiskCopy() throws IOException {
+    saveOriginal();
+    String copy = ChangesFile.list(place).getFirst().stream();
+    String upgraded = start("upgraded", 9).backups().stream();
+    // After an upgrade from 0.1.0, the timeline has the ID of the stream.
+    var head = PartHead.newBuilder().setRevision(10).setBeforeEpochSeconds(1);
+    head.getTimelineBuilder().setId(upgraded);
+    for (Path file : changeFiles(upgraded)) {
+      Files.write(
+          file, Parts.encode(head.build(), PartContent.getDefaultInstance(), Recipients.NONE));
+    }
+
+    corruptHeaders(copy);
+
+    assertThat(timelines()).containsExactly(copy, upgraded);
+  }
+
   private static Backups writeAndSave(OperatedCluster cluster, int writes) {
     for (int i = 0; i < writes; i++) {
       cluster.write();
@@ -243,7 +264,11 @@ class UnidentifiedBackupsTest {
   }
 
   private SavedStore openNewest(String timeline) throws IOException {
-    var request = new SavedStore.Request(new Wanted.Newest(), Optional.of(timeline), false);
+    return open(timeline, new Wanted.Newest());
+  }
+
+  private SavedStore open(String timeline, Wanted wanted) throws IOException {
+    var request = new SavedStore.Request(wanted, Optional.of(timeline), false);
     return SavedStore.open(place, request, new BackupDirectory(new PosixDisk(), scratch));
   }
 
