@@ -287,7 +287,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     try {
       return FULL.matcher(failure.toString()).find()
           && new Retention(place, rule, ours, health::progress)
-              .makeRoom(source.epochSeconds().getAsLong());
+              .makeRoom(source.epochSeconds().getAsLong(), check::wasModified);
     } catch (IOException | RuntimeException | LinkageError e) {
       log.warn("failed to delete expired backups place={} reason={}", place, e.toString());
       return false;

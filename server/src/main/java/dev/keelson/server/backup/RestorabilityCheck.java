@@ -65,6 +65,11 @@ final class RestorabilityCheck {
     return damaged;
   }
 
+  /** Whether this is the last full backup that was verified, and has changed since. */
+  boolean wasModified(Stored file) {
+    return verified != null && verified.name().equals(file.name()) && !verified.equals(file);
+  }
+
   /** The findings since the last check that passed. */
   int findingsInARow() {
     return findingsInARow;
@@ -146,7 +151,7 @@ final class RestorabilityCheck {
       return problem(backup.name(), "is missing");
     }
     if (!stored.equals(verified)) {
-      if (backup.encrypted() && verified != null && verified.name().equals(stored.name())) {
+      if (backup.encrypted() && wasModified(stored)) {
         return problem(backup.name(), "was modified");
       }
       var fault =

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +57,7 @@ record Retention(
    *
    * @return whether there was one
    */
-  boolean makeRoom(long nowEpochSeconds) throws IOException {
+  boolean makeRoom(long nowEpochSeconds, Predicate<Stored> wasModified) throws IOException {
     var backups = newestFirst();
     var expired = expired(backups, rule.keep(), nowEpochSeconds);
     if (expired.isEmpty()) {
@@ -64,7 +65,7 @@ record Retention(
     }
     var oldest = expired.getLast();
     for (var newer : backups.subList(0, backups.indexOf(oldest))) {
-      if (isIntact(newer)) {
+      if (isIntact(newer, wasModified)) {
         delete(oldest.name(), "expired, and the location is full");
         deleteChanges(Duration.ZERO);
         return true;
@@ -74,13 +75,12 @@ record Retention(
   }
 
   /** A member has no key for an encrypted backup, which it checked when it wrote it. */
-  private boolean isIntact(BackupFile backup) throws IOException {
-    if (backup.encrypted()) {
-      return true;
-    }
+  private boolean isIntact(BackupFile backup, Predicate<Stored> wasModified) throws IOException {
     for (var file : place.list(backup.name())) {
       if (file.name().equals(backup.name())) {
-        return SnapshotCheck.ofDigest(place, file, unused -> progress.run()).isEmpty();
+        return backup.encrypted()
+            ? !wasModified.test(file)
+            : SnapshotCheck.ofDigest(place, file, unused -> progress.run()).isEmpty();
       }
     }
     return false;

@@ -147,6 +147,24 @@ class RetentionTest {
   }
 
   @Test
+  void aFullLocationDoesNotRelyOnAModifiedEncryptedBackup(@TempDir Path keys) throws IOException {
+    var key = AgeKey.generate(keys.resolve("key")).recipients();
+    var location = new BackupLocation.Directory(directory);
+    var member =
+        new BackupMember(11, clock, new ServerConfig.Backup(location, HOUR, 1, 24 * HOUR, key));
+    backUpHourly(member, 3);
+    var backups = member.files("keelson-");
+    Files.write(directory.resolve(backups.getLast()), new byte[4_096]);
+    limit(member, 0);
+
+    for (int round = 0; round < 6; round++) {
+      member.runAfter(48 * HOUR);
+    }
+
+    assertThat(member.files("keelson-")).isEqualTo(backups.subList(1, 3));
+  }
+
+  @Test
   void filesOfAnotherClusterAreNeverDeleted() throws IOException {
     var real = member(11, 2, 2 * HOUR);
     backUpHourly(real, 2);
