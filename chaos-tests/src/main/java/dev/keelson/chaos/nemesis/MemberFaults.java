@@ -8,8 +8,10 @@ import dev.keelson.chaos.workload.Membership;
 import dev.keelson.chaos.workload.Recorder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
@@ -25,6 +27,7 @@ final class MemberFaults {
   private final Witness witness;
   private final Duration soon;
   private final IntConsumer startAgain;
+  private final Set<Integer> forced = new HashSet<>();
 
   /**
    * @param soon how long a removed member may take to end by itself
@@ -121,6 +124,11 @@ final class MemberFaults {
     var lost =
         Stream.concat(all().filter(member -> member != leader && member != last), Stream.of(leader))
             .toList();
+    if (!forced.add(last)) {
+      // A member takes --force-new-cluster at two starts in a row for a forgotten flag.
+      environment.kill(last);
+      startAgain.accept(last);
+    }
     int minority = (environment.size() - 1) / 2;
     lost.subList(0, minority).forEach(environment::kill);
     if (!hasAllThatIsAcknowledged(last)) {
