@@ -33,6 +33,9 @@ final class PreparedSegments implements SegmentSource, Round {
   private boolean started;
   private int prepared;
 
+  /** Reused, because only a full garbage collection would free it. */
+  private @Nullable ByteBuffer zeros;
+
   /**
    * Prepares segments for one log.
    *
@@ -99,7 +102,9 @@ final class PreparedSegments implements SegmentSource, Round {
   private Blank fill(Path path) throws IOException {
     DiskFile file = disk.open(path, Disk.Mode.CREATE);
     try {
-      ByteBuffer zeros = ByteBuffer.allocateDirect(config.allocationBytes());
+      if (zeros == null) {
+        zeros = ByteBuffer.allocateDirect(config.allocationBytes());
+      }
       long size = 0;
       while (size < config.segmentBytes() && !stopped) {
         zeros.clear().limit((int) Math.min(zeros.capacity(), config.segmentBytes() - size));

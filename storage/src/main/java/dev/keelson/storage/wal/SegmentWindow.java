@@ -10,6 +10,12 @@ final class SegmentWindow implements AutoCloseable {
   private static final int WINDOW_BYTES = 1 << 18;
   private static final int MIN_WINDOW_BYTES = 1 << 12;
 
+  /**
+   * Direct buffers accumulate until a full garbage collection, so they are used only for records
+   * that would take much of the heap.
+   */
+  private static final int MAX_HEAP_BYTES = 8 << 20;
+
   private final DiskFile file;
   private ByteBuffer buffer;
   private long start;
@@ -18,7 +24,7 @@ final class SegmentWindow implements AutoCloseable {
   SegmentWindow(DiskFile file, int windowBytes) throws IOException {
     this.file = file;
     int useful = Math.clamp(file.size(), MIN_WINDOW_BYTES, windowBytes);
-    this.buffer = ByteBuffer.allocateDirect(useful).limit(0);
+    this.buffer = ByteBuffer.allocate(useful).limit(0);
   }
 
   SegmentWindow(DiskFile file) throws IOException {
@@ -49,7 +55,8 @@ final class SegmentWindow implements AutoCloseable {
 
   private void load(long offset, int bytes) throws IOException {
     if (bytes > buffer.capacity()) {
-      buffer = ByteBuffer.allocateDirect(bytes);
+      buffer =
+          bytes > MAX_HEAP_BYTES ? ByteBuffer.allocateDirect(bytes) : ByteBuffer.allocate(bytes);
     }
     buffer.clear();
     start = offset;
