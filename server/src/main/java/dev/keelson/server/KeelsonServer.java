@@ -44,6 +44,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +62,7 @@ public final class KeelsonServer implements AutoCloseable {
   private static final long MIN_STALL_SECONDS = 10;
 
   private static final long STALLED_ELECTIONS = 10;
+  private static final Duration JOIN_POLL = Duration.ofMillis(5);
 
   private final ServerConfig config;
   private final Machine machine;
@@ -69,6 +71,7 @@ public final class KeelsonServer implements AutoCloseable {
   private final CompletableFuture<Void> published = new CompletableFuture<>();
   private final Set<SocketAddress> takenOver = ConcurrentHashMap.newKeySet();
   private volatile boolean killed;
+  private BooleanSupplier joined = () -> false;
   private @Nullable NettyPeerTransport transport;
   private @Nullable MemberRuntime runtime;
   private @Nullable ClientPort clientPort;
@@ -229,8 +232,10 @@ public final class KeelsonServer implements AutoCloseable {
             .map(contexts -> PortSecurity.of(contexts, config.security().commonNameIsUser()));
     var portConfig =
         ClientPortConfig.of(ListenAddress.of(config.listeners()), security, config).with(tracing());
+    var services = runtime().services(monitoring);
+    joined = services.joined();
     try {
-      clientPort = ClientPort.start(portConfig, runtime().services(monitoring));
+      clientPort = ClientPort.start(portConfig, services);
       closeStack.add(clientPort());
       clientPort()
           .takeOver(
@@ -287,6 +292,14 @@ public final class KeelsonServer implements AutoCloseable {
   public boolean awaitPublished() throws InterruptedException {
     var unusedResult =
         await(CompletableFuture.anyOf(published, termination.reason).thenApply(unused -> true));
+    return isRunning();
+  }
+
+  /** As {@link #awaitPublished}, and then waits until the member accepts client requests. */
+  public boolean awaitServing() throws InterruptedException {
+    while (awaitPublished() && !joined.getAsBoolean()) {
+      Thread.sleep(JOIN_POLL);
+    }
     return isRunning();
   }
 

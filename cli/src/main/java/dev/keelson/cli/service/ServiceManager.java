@@ -25,9 +25,9 @@ public final class ServiceManager {
     return new ServiceManager(environment.getOrDefault(VARIABLE, ""));
   }
 
-  /** Reports that the member is started, once its cluster knows it; never without a quorum. */
+  /** Reports that the member is started, once it serves clients; never without a quorum. */
   public void started(KeelsonServer member) throws InterruptedException {
-    if (!member.awaitPublished()) {
+    if (!member.awaitServing()) {
       return;
     }
     log.info("ready to serve client requests"); // etcd's words

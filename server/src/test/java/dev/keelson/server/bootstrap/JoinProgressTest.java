@@ -16,6 +16,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,8 +50,14 @@ class JoinProgressTest {
           () -> http.send(ready, HttpResponse.BodyHandlers.discarding()).statusCode();
 
       assertThat(status.call()).isEqualTo(503);
+      var serving = new FutureTask<>(cluster.server(0)::awaitServing);
+      var waiter = Thread.ofPlatform().start(serving);
+      await().until(() -> serving.isDone() || waiter.getState() == Thread.State.TIMED_WAITING);
+      assertThat(serving.isDone()).isFalse();
+
       decide.complete(null);
-      await().until(status, code -> code == 200);
+      assertThat(serving.get()).isTrue();
+      assertThat(status.call()).isEqualTo(200);
     }
   }
 }
