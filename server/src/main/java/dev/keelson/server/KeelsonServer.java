@@ -298,7 +298,7 @@ public final class KeelsonServer implements AutoCloseable {
   /** As {@link #awaitPublished}, and then waits until the member accepts client requests. */
   public boolean awaitServing() throws InterruptedException {
     while (awaitPublished() && !joined.getAsBoolean()) {
-      Thread.sleep(JOIN_POLL);
+      var unused = awaitClosed(JOIN_POLL);
     }
     return isRunning();
   }
