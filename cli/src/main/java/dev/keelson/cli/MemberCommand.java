@@ -3,6 +3,7 @@ package dev.keelson.cli;
 import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.logging.LogSetup;
 import dev.keelson.cli.service.EtcdProcess;
+import dev.keelson.cli.service.Malloc;
 import dev.keelson.cli.service.ServiceManager;
 import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.Machine;
@@ -106,6 +107,7 @@ final class MemberCommand {
           halt(INTERNAL);
         });
     HeapTrim.start();
+    Malloc.fitToMemoryLimit();
     var manager = ServiceManager.of(System.getenv());
     var member = new AtomicReference<Runnable>(() -> {});
     // SIGTERM and SIGINT run the hooks: the process exits once the member is closed.

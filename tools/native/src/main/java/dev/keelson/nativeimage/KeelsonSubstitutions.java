@@ -61,6 +61,14 @@ final class KeelsonSubstitutions {
     }
   }
 
+  @TargetClass(className = "dev.keelson.cli.service.Malloc")
+  static final class Malloc {
+    @Substitute
+    static void setOption(int option, int value) {
+      Libc.mallopt(option, value);
+    }
+  }
+
   @TargetClass(className = "dev.keelson.cli.OptimizingCompiler")
   static final class OptimizingCompiler {
     @Substitute

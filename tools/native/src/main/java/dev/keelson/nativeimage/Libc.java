@@ -44,6 +44,9 @@ final class Libc {
   static native void trimHeap(long bytesToKeep);
 
   @CFunction
+  static native void mallopt(int option, int value);
+
+  @CFunction
   static native void raise(int number);
 
   @CFunction
