@@ -44,6 +44,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -305,11 +306,14 @@ public final class KeelsonServer implements AutoCloseable {
 
   /** Whether everything was released, now or within this time. */
   public boolean awaitClosed(Duration atMost) throws InterruptedException {
-    return await(
-        termination
-            .closed
-            .thenApply(unused -> true)
-            .completeOnTimeout(false, atMost.toNanos(), TimeUnit.NANOSECONDS));
+    try {
+      termination.closed.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /** Waits until the member was closed, by a call or by its own failure. */

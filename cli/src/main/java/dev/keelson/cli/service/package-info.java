@@ -1,4 +1,4 @@
-/** Reports to the service manager that started the member. */
+/** Integrates a member's process with its service manager and the C library. */
 @NullMarked
 package dev.keelson.cli.service;
 

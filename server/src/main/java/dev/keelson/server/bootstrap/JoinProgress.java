@@ -41,7 +41,9 @@ public final class JoinProgress implements BooleanSupplier {
       target = status.get().commitIndex();
     }
     long wanted = target;
-    done = wanted != UNKNOWN && store.current().applied().index() >= wanted && !awaitsVersion();
+    if (wanted != UNKNOWN && store.current().applied().index() >= wanted && !awaitsVersion()) {
+      done = true;
+    }
     return done;
   }
 

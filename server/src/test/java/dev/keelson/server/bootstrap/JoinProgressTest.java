@@ -52,7 +52,7 @@ class JoinProgressTest {
       assertThat(status.call()).isEqualTo(503);
       var serving = new FutureTask<>(cluster.server(0)::awaitServing);
       var waiter = Thread.ofPlatform().start(serving);
-      await().until(() -> serving.isDone() || waiter.getState() == Thread.State.WAITING);
+      await().until(() -> serving.isDone() || waiter.getState() == Thread.State.TIMED_WAITING);
       assertThat(serving.isDone()).isFalse();
 
       decide.complete(null);
