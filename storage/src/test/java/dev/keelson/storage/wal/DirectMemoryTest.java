@@ -48,7 +48,7 @@ class DirectMemoryTest {
   @Test
   void preallocatedSegmentsShareOneBuffer() throws IOException {
     var worker = new ManualWorker();
-    try (var segments = new PreparedSegments(disk, directory, CONFIG, unused -> {}, worker)) {
+    try (var segments = new PreparedSegments(disk, directory, CONFIG, _ -> {}, worker)) {
       for (int i = 0; i < 3; i++) {
         segments.expectDemand();
         worker.runAll();
