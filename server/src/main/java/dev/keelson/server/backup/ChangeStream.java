@@ -30,6 +30,7 @@ final class ChangeStream {
 
   private final Context context;
   private final StateRecorder states;
+  private final int lastInherited;
 
   private ChangesFile file;
 
@@ -84,6 +85,7 @@ final class ChangeStream {
       carried.setRepeatedTimes(previous.getRepeatedTimes());
     }
     this.context = context;
+    this.lastInherited = fileNumber;
     this.file = new ChangesFile(id, revision, fileNumber, context.source.disks().own());
     this.revision = revision;
 
@@ -139,6 +141,11 @@ final class ChangeStream {
   /** The file that has the last part. */
   ChangesFile file() {
     return file;
+  }
+
+  /** This writer has created a file for each number after this one, up to that of {@link #file}. */
+  int lastInherited() {
+    return lastInherited;
   }
 
   String id() {

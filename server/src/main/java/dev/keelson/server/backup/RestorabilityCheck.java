@@ -164,7 +164,7 @@ final class RestorabilityCheck {
       verified = stored;
     }
     return checkChanges(
-        stream.file(), needed(backup, stored.written()), backup.revision(), progress);
+        stream, needed(stream, backup, stored.written()), backup.revision(), progress);
   }
 
   private Optional<Stored> find(BackupFile backup) throws IOException {
@@ -173,8 +173,8 @@ final class RestorabilityCheck {
         .findAny();
   }
 
-  private NavigableMap<ChangesFile, Stored> needed(BackupFile backup, Instant written)
-      throws IOException {
+  private NavigableMap<ChangesFile, Stored> needed(
+      ChangeStream stream, BackupFile backup, Instant written) throws IOException {
     var files = new TreeMap<ChangesFile, Stored>(ChangesFile.ORDER);
     for (var stored : place.list(ChangesFile.PREFIX + backup.stream())) {
       ChangesFile.of(stored.name())
@@ -184,6 +184,7 @@ final class RestorabilityCheck {
     // An idle cluster has any number of earlier files at the revision of the backup.
     while (lastUnneeded.isEmpty()
         && files.size() > 1
+        && files.firstKey().number() <= stream.lastInherited()
         && files.higherKey(files.firstKey()).after() <= backup.revision()
         && (files.firstKey().after() < backup.revision()
             || files.firstEntry().getValue().written().isBefore(written))) {
@@ -193,12 +194,13 @@ final class RestorabilityCheck {
   }
 
   private Optional<Problem> checkChanges(
-      ChangesFile current,
+      ChangeStream stream,
       NavigableMap<ChangesFile, Stored> files,
       long revision,
       ReadListener progress)
       throws IOException {
     scans.keySet().retainAll(Set.copyOf(files.keySet()));
+    var current = stream.file();
     if (current.number() > lastUnneeded.orElse(0) && !files.containsKey(current)) {
       return problem(current.name(), "is missing");
     }
@@ -207,12 +209,19 @@ final class RestorabilityCheck {
             .map(ChangesFile::number)
             .collect(Collectors.toCollection(TreeSet::new));
     numbers.add(lastUnneeded.orElseGet(() -> numbers.first() - 1));
+    // Later parts hold only differences to the leases and users in the writer's earlier parts, so
+    // neither the backup nor another writer's file can replace one of its own.
+    int lastOwn = Math.max(stream.lastInherited(), lastUnneeded.orElse(0));
     long reached = revision;
     for (var entry : files.entrySet()) {
       var file = entry.getKey();
-      if (file.after() > reached || !numbers.contains(file.number() - 1)) {
+      boolean isOwn = file.writer() == current.writer() && file.number() > lastOwn;
+      if ((isOwn && file.number() != lastOwn + 1)
+          || file.after() > reached
+          || !numbers.contains(file.number() - 1)) {
         return problem(file.name(), "follows changes that are missing after revision " + reached);
       }
+      lastOwn = isOwn ? file.number() : lastOwn;
       boolean grows = place.filesGrow() && file.equals(current);
       var scan = scan(file, entry.getValue(), grows, progress);
       // A writer that is killed truncates its file. The next writer then repeats the lost part.

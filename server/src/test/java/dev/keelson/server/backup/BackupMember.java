@@ -42,6 +42,7 @@ final class BackupMember {
   long followsInTerm;
   long clockError;
   boolean hasCaughtUp = true;
+  boolean likeBucket;
   Interceptor beforeCall = _ -> {};
 
   private final long disk;
@@ -108,6 +109,9 @@ final class BackupMember {
             (_, method, arguments) -> {
               if (method.getExceptionTypes().length > 0) {
                 beforeCall.before(method.getName());
+              }
+              if (likeBucket && method.getName().equals("filesGrow")) {
+                return false;
               }
               try {
                 return method.invoke(place, arguments);

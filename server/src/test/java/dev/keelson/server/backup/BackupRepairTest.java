@@ -119,6 +119,37 @@ class BackupRepairTest {
     assertThat(member.restorable().getFirst()).isEqualTo("7-7");
   }
 
+  /** That file has the leases and users to which the leader's later files add differences. */
+  @ParameterizedTest
+  @CsvSource({"keep,0", "delete,1", "replace with a former leader's,1"})
+  void lossOfANewLeadersFirstFileIsFoundInAnIdleCluster(String action, int repairs)
+      throws IOException {
+    member.likeBucket = true;
+    var _ = member.backups().request(false);
+    member.runAfter(1);
+    for (String name : member.files("changes-")) {
+      Files.setLastModifiedTime(directory.resolve(name), FileTime.fromMillis(1));
+    }
+    member.leadsInTerm++;
+    member.runAfter(1);
+    var first = ChangesFile.of(member.files("changes-").getLast()).orElseThrow();
+    member.runAfter(60);
+    int backups = member.files("keelson-").size();
+
+    Path file = directory.resolve(first.name());
+    if (action.equals("delete")) {
+      Files.delete(file);
+    } else if (!action.equals("keep")) {
+      var former = new ChangesFile(first.stream(), first.after(), first.number(), 12);
+      Files.move(file, directory.resolve(former.name()));
+    }
+    for (int i = 0; i < 3; i++) {
+      member.runAfter(60);
+    }
+
+    assertThat(member.files("keelson-")).hasSize(backups + repairs);
+  }
+
   @Test
   void intactFilesAreNotReadAgain() throws IOException {
     member.runAfter(5);

@@ -131,24 +131,11 @@ class RetentionTest {
     assertThat(member.restorable().getFirst()).endsWith("-6");
   }
 
-  @Test
-  void aFullLocationKeepsItsLastIntactBackup() throws IOException {
-    var member = member(11, 1, 24 * HOUR);
-    backUpHourly(member, 3);
-    var backups = member.files("keelson-");
-    Files.write(directory.resolve(backups.getLast()), new byte[4_096]);
-    limit(member, 0);
-
-    for (int round = 0; round < 6; round++) {
-      member.runAfter(48 * HOUR);
-    }
-
-    assertThat(member.files("keelson-")).isEqualTo(backups.subList(1, 3));
-  }
-
-  @Test
-  void aFullLocationDoesNotRelyOnAModifiedEncryptedBackup(@TempDir Path keys) throws IOException {
-    var key = AgeKey.generate(keys.resolve("key")).recipients();
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFullLocationKeepsItsLastIntactBackup(boolean encrypted, @TempDir Path keys)
+      throws IOException {
+    var key = encrypted ? AgeKey.generate(keys.resolve("key")).recipients() : Recipients.NONE;
     var location = new BackupLocation.Directory(directory);
     var member =
         new BackupMember(11, clock, new ServerConfig.Backup(location, HOUR, 1, 24 * HOUR, key));
