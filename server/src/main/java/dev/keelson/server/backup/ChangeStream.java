@@ -213,7 +213,9 @@ final class ChangeStream {
     writtenCompaction = head.getCompactRevision();
     if (content.compactRevision() > file.after()) {
       // Followers learn from the name of a new file that they may remove the compacted versions.
-      begun = false;
+      if (context.place.filesGrow()) {
+        beginFile();
+      }
       gathered.write(newest);
     }
     return Outcome.SAVED;

@@ -163,7 +163,14 @@ record Retention(
     var newestFirst = files.stream().sorted(ChangesFile.ORDER.reversed()).toList();
     for (ChangesFile next : newestFirst) {
       if (next.after() <= revision && PartReader.firstHead(place, next).isPresent()) {
-        return files.stream().filter(file -> file.after() < next.after()).toList();
+        // An object that ends at the revision can also hold the start of the next one, or the state
+        // to which later objects add differences.
+        boolean needsPrevious = !place.filesGrow() && next.after() == revision;
+        return newestFirst.stream()
+            .filter(file -> file.after() < next.after())
+            .skip(needsPrevious ? 1 : 0)
+            .toList()
+            .reversed();
       }
     }
     return List.of();

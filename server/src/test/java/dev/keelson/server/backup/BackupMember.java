@@ -164,8 +164,14 @@ final class BackupMember {
   }
 
   void put(String key, String value) {
+    putAll(List.of(key), value);
+  }
+
+  void putAll(List<String> keys, String value) {
     var txn = store.begin();
-    txn.put(bytes(key), bytes(value), 0);
+    for (String key : keys) {
+      txn.put(bytes(key), bytes(value), 0);
+    }
     txn.commit();
     commit();
   }

@@ -151,6 +151,22 @@ class BackupRepairTest {
   }
 
   @Test
+  void fileAfterACompactionDoesNotNeedTheEndOfItsPredecessor(@TempDir Path scratch)
+      throws IOException {
+    Path file = directory.resolve(member.files("changes-").getLast());
+    member.compact(7);
+    member.runAfter(1);
+    Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 1));
+    member.runAfter(5);
+
+    try (var place = new BackupDirectory(new PosixDisk(), directory);
+        var temporary = new BackupDirectory(new PosixDisk(), scratch);
+        var saved = SavedStore.open(place, SavedStore.Request.of(new Wanted.Newest()), temporary)) {
+      assertThat(saved.revision()).isEqualTo(7);
+    }
+  }
+
+  @Test
   void intactFilesAreNotReadAgain() throws IOException {
     member.runAfter(5);
     member.beforeCall = method -> assertThat(method).isNotEqualTo("read");

@@ -47,6 +47,29 @@ class RetentionTest {
   }
 
   @Test
+  void aBucketKeepsTheStartOfALargeTransactionThatFollowsTheOldestBackup() throws IOException {
+    var member = member(11, 2, HOUR);
+    member.likeBucket = true;
+    backUpHourly(member, 1);
+    // The backup is one revision ahead of the saved changes, as it is under load.
+    member.beforeCall =
+        method -> {
+          if (method.equals("append")) {
+            member.beforeCall = _ -> {};
+            member.put("key", "in the backup");
+          }
+        };
+    backUpHourly(member, 1);
+    member.putAll(List.of("a", "b"), "x".repeat(1 << 20));
+    member.runAfter(1);
+
+    backUpHourly(member, 1);
+
+    assertThat(member.restorable()).containsExactly("4-6");
+    assertThat(member.files("changes-").getFirst()).matches("changes-\\w+-3-.*");
+  }
+
+  @Test
   void theNewestBackupsStayHoweverOldTheyAre() throws IOException {
     var member = member(11, 3, HOUR);
     backUpHourly(member, 5);
