@@ -215,6 +215,7 @@ final class ChangeStream {
       // Followers learn from the name of a new file that they may remove the compacted versions.
       if (context.place.filesGrow()) {
         beginFile();
+        states.changedState(content, newest, isLast).ifPresent(gathered.part::mergeFrom);
       }
       gathered.write(newest);
     }

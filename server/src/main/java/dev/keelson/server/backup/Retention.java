@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -163,17 +164,37 @@ record Retention(
     var newestFirst = files.stream().sorted(ChangesFile.ORDER.reversed()).toList();
     for (ChangesFile next : newestFirst) {
       if (next.after() <= revision && PartReader.firstHead(place, next).isPresent()) {
-        // An object that ends at the revision can also hold the start of the next one, or the state
-        // to which later objects add differences.
-        boolean needsPrevious = !place.filesGrow() && next.after() == revision;
-        return newestFirst.stream()
-            .filter(file -> file.after() < next.after())
-            .skip(needsPrevious ? 1 : 0)
-            .toList()
-            .reversed();
+        var earlier = newestFirst.stream().filter(file -> file.after() < next.after()).toList();
+        return earlier.subList(countNeeded(earlier, revision), earlier.size()).reversed();
       }
     }
     return List.of();
+  }
+
+  /**
+   * A writer's last file is needed if its first part reaches the revision of the backup. It can
+   * hold later leases and users, or later changes. The files after it stay too, to leave no gap.
+   */
+  private int countNeeded(List<ChangesFile> newestFirst, long revision) {
+    var writers = new HashSet<Long>();
+    int count = 0;
+    for (int i = 0; i < newestFirst.size(); i++) {
+      var file = newestFirst.get(i);
+      if (writers.add(file.writer()) && beginsAtOrAfter(file, revision)) {
+        count = i + 1;
+      }
+    }
+    return count;
+  }
+
+  private boolean beginsAtOrAfter(ChangesFile file, long revision) {
+    try {
+      return PartReader.firstHead(place, file)
+          .filter(head -> head.getRevision() >= revision)
+          .isPresent();
+    } catch (IOException e) {
+      return false; // or one unreadable old file would keep all later ones forever
+    }
   }
 
   /** Without such changes, an older state of another timeline would seem to be its newest. */

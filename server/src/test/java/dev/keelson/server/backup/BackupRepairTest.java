@@ -157,7 +157,6 @@ class BackupRepairTest {
     member.compact(7);
     member.runAfter(1);
     Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 1));
-    member.runAfter(5);
 
     try (var place = new BackupDirectory(new PosixDisk(), directory);
         var temporary = new BackupDirectory(new PosixDisk(), scratch);

@@ -46,12 +46,11 @@ class RetentionTest {
     assertThat(member.restorable()).containsExactly("5-9");
   }
 
-  @Test
-  void aBucketKeepsTheStartOfALargeTransactionThatFollowsTheOldestBackup() throws IOException {
+  /** Leaves backups of revisions 2 and 4, and changes up to 3, as under load. */
+  private BackupMember withBackupAheadOfTheChanges(boolean likeBucket) {
     var member = member(11, 2, HOUR);
-    member.likeBucket = true;
+    member.likeBucket = likeBucket;
     backUpHourly(member, 1);
-    // The backup is one revision ahead of the saved changes, as it is under load.
     member.beforeCall =
         method -> {
           if (method.equals("append")) {
@@ -60,8 +59,35 @@ class RetentionTest {
           }
         };
     backUpHourly(member, 1);
+    return member;
+  }
+
+  /** Users and leases can change without a new revision. */
+  @Test
+  void aDirectoryKeepsTheLaterStatesOfTheOldestBackupsRevision() throws IOException {
+    var member = withBackupAheadOfTheChanges(false);
+    member.runAfter(1);
+    String afterBackup = member.files("changes-").getLast();
+    member.leadsInTerm++;
+    member.runAfter(1);
+
+    backUpHourly(member, 1);
+
+    assertThat(member.files("changes-")).startsWith(afterBackup);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBucketKeepsTheStartOfALargeTransactionThatFollowsTheOldestBackup(boolean leadersOverlap)
+      throws IOException {
+    var member = withBackupAheadOfTheChanges(true);
+    Path earlier = directory.resolve(member.files("changes-").getLast());
     member.putAll(List.of("a", "b"), "x".repeat(1 << 20));
     member.runAfter(1);
+    if (leadersOverlap) {
+      var ofFormerLeader = new ChangesFile(member.backups().stream(), 3, 3, 12);
+      Files.copy(earlier, directory.resolve(ofFormerLeader.name()));
+    }
 
     backUpHourly(member, 1);
 
