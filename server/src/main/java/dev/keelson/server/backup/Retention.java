@@ -193,6 +193,11 @@ record Retention(
           .filter(head -> head.getRevision() >= revision)
           .isPresent();
     } catch (IOException e) {
+      log.warn(
+          "treating an unreadable change file as expired place={} file={} reason={}",
+          place,
+          file.name(),
+          e.toString());
       return false; // or one unreadable old file would keep all later ones forever
     }
   }
