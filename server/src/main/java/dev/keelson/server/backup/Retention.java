@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -174,31 +175,35 @@ record Retention(
   /**
    * A writer's last file is needed if its first part reaches the revision of the backup. It can
    * hold later leases and users, or later changes. The files after it stay too, to leave no gap.
+   *
+   * <p>A read error may be temporary. An unreadable file stays until another writer has two files
+   * between it and the backup, so that it cannot keep all later files forever.
    */
   private int countNeeded(List<ChangesFile> newestFirst, long revision) {
     var writers = new HashSet<Long>();
     int count = 0;
     for (int i = 0; i < newestFirst.size(); i++) {
       var file = newestFirst.get(i);
-      if (writers.add(file.writer()) && beginsAtOrAfter(file, revision)) {
+      if (writers.add(file.writer())
+          && beginsAtOrAfter(file, revision).orElse(i < writers.size())) {
         count = i + 1;
       }
     }
     return count;
   }
 
-  private boolean beginsAtOrAfter(ChangesFile file, long revision) {
+  /** Returns empty if the file is unreadable. */
+  private Optional<Boolean> beginsAtOrAfter(ChangesFile file, long revision) {
     try {
-      return PartReader.firstHead(place, file)
-          .filter(head -> head.getRevision() >= revision)
-          .isPresent();
+      var head = PartReader.firstHead(place, file);
+      return Optional.of(head.isPresent() && head.get().getRevision() >= revision);
     } catch (IOException e) {
       log.warn(
-          "treating an unreadable change file as expired place={} file={} reason={}",
+          "failed to read an old change file place={} file={} reason={}",
           place,
           file.name(),
           e.toString());
-      return false; // or one unreadable old file would keep all later ones forever
+      return Optional.empty();
     }
   }
 

@@ -44,6 +44,7 @@ final class BackupMember {
   boolean hasCaughtUp = true;
   boolean likeBucket;
   Interceptor beforeCall = _ -> {};
+  String unreadableFile = "";
 
   private final long disk;
   private final ManualClock clock;
@@ -109,6 +110,9 @@ final class BackupMember {
             (_, method, arguments) -> {
               if (method.getExceptionTypes().length > 0) {
                 beforeCall.before(method.getName());
+              }
+              if (method.getName().equals("read") && arguments[0].equals(unreadableFile)) {
+                throw new IOException("read timed out");
               }
               if (likeBucket && method.getName().equals("filesGrow")) {
                 return false;

@@ -14,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RetentionTest {
@@ -77,22 +78,40 @@ class RetentionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aBucketKeepsTheStartOfALargeTransactionThatFollowsTheOldestBackup(boolean leadersOverlap)
-      throws IOException {
+  @CsvSource({"false,false", "true,false", "false,true", "true,true"})
+  void aBucketKeepsTheStartOfALargeTransactionThatFollowsTheOldestBackup(
+      boolean leadersOverlap, boolean readFails) throws IOException {
     var member = withBackupAheadOfTheChanges(true);
     Path earlier = directory.resolve(member.files("changes-").getLast());
     member.putAll(List.of("a", "b"), "x".repeat(1 << 20));
     member.runAfter(1);
+    if (readFails) {
+      member.unreadableFile =
+          member.files("changes-" + member.backups().stream() + "-3-").getLast();
+    }
     if (leadersOverlap) {
       var ofFormerLeader = new ChangesFile(member.backups().stream(), 3, 3, 12);
       Files.copy(earlier, directory.resolve(ofFormerLeader.name()));
     }
 
     backUpHourly(member, 1);
+    member.unreadableFile = "";
 
     assertThat(member.restorable()).containsExactly("4-6");
     assertThat(member.files("changes-").getFirst()).matches("changes-\\w+-3-.*");
+  }
+
+  @Test
+  void anUnreadableChangeFileOfAFormerLeaderExpires() throws IOException {
+    var member = member(11, 2, HOUR);
+    backUpHourly(member, 2);
+    Path first = directory.resolve(member.files("changes-").getFirst());
+    member.unreadableFile = new ChangesFile(member.backups().stream(), 2, 9, 12).name();
+    Files.copy(first, directory.resolve(member.unreadableFile));
+
+    backUpHourly(member, 6);
+
+    assertThat(member.files("changes-")).doesNotContain(member.unreadableFile);
   }
 
   @Test
