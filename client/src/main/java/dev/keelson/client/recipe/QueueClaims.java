@@ -20,6 +20,7 @@ import dev.keelson.client.TxnResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /** Claims the first free element of a queue. Thread-safe. */
@@ -72,7 +73,9 @@ final class QueueClaims {
         paused = true;
         continue;
       }
+      long start = System.nanoTime();
       Optional<Held> held = claim(attempt, loan, free);
+      contention.recordRequest(start, System.nanoTime());
       if (held.isPresent() || lastTry.isOver()) {
         return held;
       }
@@ -82,7 +85,8 @@ final class QueueClaims {
   }
 
   private boolean pause(Deadline deadline) throws InterruptedException {
-    long nanos = Math.min(contention.randomPauseNanos(), deadline.left().toNanos());
+    long wanted = contention.randomPauseNanos(System.nanoTime(), ThreadLocalRandom.current());
+    long nanos = Math.min(wanted, deadline.left().toNanos());
     TimeUnit.NANOSECONDS.sleep(nanos);
     return nanos > 0;
   }
