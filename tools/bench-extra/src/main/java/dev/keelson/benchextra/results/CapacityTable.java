@@ -17,6 +17,10 @@ record CapacityTable(Figures figures) {
   /** Latency counts from the scheduled send time, so it also reveals a growing backlog. */
   private static final int MAX_P99_MILLIS = 1_000;
 
+  /** Each row at least doubles the load. If CPU use grows by less than this, no CPU was free. */
+  private static final double MIN_CPU_GROWTH = 1.1;
+
+  private static final String CORES = "CPU of a member, cores";
   private static final String BUSIEST = "CPU of the busiest thread, cores";
 
   /** The rest of the core is headroom for bursts. */
@@ -50,8 +54,15 @@ record CapacityTable(Figures figures) {
     for (int nodes : MEASURED_NODES) {
       double p99 = median(nodes, "p99, ms");
       boolean keptUp = p99 <= MAX_P99_MILLIS && spread(nodes, "failed, calls").max() == 0;
-      text.append(row(nodes, keptUp ? "Measured" : "Measured, **overloaded**"));
-      sustained = keptUp ? nodes : sustained;
+      if (!keptUp) {
+        text.append(row(nodes, "Measured, **overloaded**"));
+      } else if (sustained > 0
+          && median(nodes, CORES) < MIN_CPU_GROWTH * median(sustained, CORES)) {
+        text.append(row(nodes, "Measured, CPU saturated"));
+      } else {
+        text.append(row(nodes, "Measured"));
+        sustained = nodes;
+      }
     }
     if (!hasEstimate()) {
       return text
@@ -80,7 +91,7 @@ record CapacityTable(Figures figures) {
     return ResultsMarkdown.row(
         number(nodes),
         number(nodes * OBJECTS_PER_NODE),
-        number(median(nodes, "CPU of a member, cores")),
+        number(median(nodes, CORES)),
         number(median(nodes, BUSIEST)),
         number(median(nodes, "peak memory of a member, MiB")),
         number(median(nodes, "disk space of a member, MiB")),

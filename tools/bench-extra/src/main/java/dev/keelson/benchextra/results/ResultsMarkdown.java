@@ -63,11 +63,11 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
               Step.FAULTS,
               "Fault comparison",
               """
-              Five clients run through [the same faults](internals/benchmarking.md#faults) on both
-              stores. Figures are sums over the faults of a round. The silence of a fault is the
+              Up to five clients run through [the same faults](internals/benchmarking.md#faults) on
+              both stores. Figures are sums over a round. The silence of a fault is the
               longest time without a response or an event, averaged over the kinds of calls and
               watches. Lost writes and sessions are not counted for a fault that needed an operator.
-              Sums can hide [smaller losses](operate/slow-members.md#where-etcd-does-better).
+              Sums can hide [individual losses](operate/slow-members.md#where-etcd-does-better).
               """),
           new Section(
               Step.LIGHT,

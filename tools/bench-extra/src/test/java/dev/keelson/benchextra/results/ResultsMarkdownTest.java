@@ -188,4 +188,15 @@ class ResultsMarkdownTest {
             "| 10,000 | 70,000 | 0.50 | 0.10 | 400 | 300 | 3,000 | Measured, **overloaded** |")
         .contains("| 12,000 | 84,000 | – | 0.50 | – | – | – | **Estimate** |");
   }
+
+  @Test
+  void capacityIsNotEstimatedFromASaturatedMachine() throws IOException {
+    compare(Metric.CRASH, 3, 2, 1);
+    addCapacity("1,000", 0.2, 10, 0);
+    addCapacity("5,000", 0.5, 20, 0);
+    addCapacity("10,000", 0.51, 100, 0);
+
+    assertThat(page())
+        .contains("| 100 | Measured, CPU saturated |", "scales the load of 5,000 nodes");
+  }
 }
