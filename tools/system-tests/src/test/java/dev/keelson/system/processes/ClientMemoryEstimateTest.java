@@ -16,10 +16,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.MessageLite;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveRequest;
+import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.v3electionpb.LeaderRequest;
 import dev.keelson.api.v3lockpb.LockRequest;
+import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
@@ -31,6 +33,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
@@ -46,10 +49,13 @@ class ClientMemoryEstimateTest {
           "-XX:-UseCompressedOops", "-XX:+UseCompactObjectHeaders", "-XX:MarkSweepDeadRatio=0");
 
   private static final AtomicInteger KEYS = new AtomicInteger();
+  private static final AtomicInteger USED_LEASES = new AtomicInteger();
+  private static final int LOCKS = 50;
   private static final int CONNECTIONS = 400;
   private static final int STREAMS = 1_000;
   private static final byte[] PREFACE = preface(1 << 30);
   private static final String WATCH = "/etcdserverpb.Watch/Watch";
+  private static final String LOCK = "/v3lockpb.Lock/Lock";
   private static final String JSON_WATCH = "{\"create_request\":{\"key\":\"YQ==\"}}";
 
   @Test
@@ -60,11 +66,14 @@ class ClientMemoryEstimateTest {
       var member = cluster.member(0);
       member.start();
       member.awaitServing();
-      try (var clients = new MisbehavingClients(ClientMemoryTest.address(member))) {
-        for (var wave : waves()) {
+      try (var clients = new MisbehavingClients(ClientMemoryTest.address(member));
+          var store = Store.connect(member.endpoint())) {
+        holdLocks(store);
+        for (var idle : waves()) {
+          var wave = idle.wave();
           // The first wave loads classes and fills pools.
-          var before = send(member, clients, wave);
-          var after = send(member, clients, wave);
+          var before = send(member, store, clients, idle);
+          var after = send(member, store, clients, idle);
           int count = wave.connections() * wave.parts();
           long heap = (after.heapBytes - before.heapBytes) / count;
           long charged = (after.chargedBytes - before.chargedBytes) / count;
@@ -76,38 +85,65 @@ class ClientMemoryEstimateTest {
     softly.assertAll();
   }
 
-  private static List<Wave> waves() {
-    var lock = LockRequest.newBuilder().setName(key("lock"));
+  /** Each call of the wave is idle once the member has created its watchers. */
+  private record IdleWave(Wave wave, int watchersPerCall) {}
+
+  private static List<IdleWave> waves() {
     var election = LeaderRequest.newBuilder().setName(key("election"));
     byte[] renewal = encoded(LeaseKeepAliveRequest.newBuilder().setID(1));
     return List.of(
-        streams("unfinished put", id -> call(id, "/etcdserverpb.KV/Put")),
+        streams("unfinished put", 0, id -> call(id, "/etcdserverpb.KV/Put")),
         streams(
             "empty watch stream",
+            0,
             id -> call(id, WATCH, "token", "t".repeat(1_000), "grpc-timeout", "1H")),
-        streams("stream with 1 watcher", id -> watchers(id, 1, false)),
-        streams("stream with 20 key watchers", id -> watchers(id, 20, false)),
-        streams("stream with 20 range watchers", id -> watchers(id, 20, true)),
+        streams("stream with 1 watcher", 1, id -> watchers(id, 1, false)),
+        streams("stream with 20 key watchers", 20, id -> watchers(id, 20, false)),
+        streams("stream with 20 range watchers", 20, id -> watchers(id, 20, true)),
         streams(
             "renewal stream",
+            0,
             id -> join(call(id, "/etcdserverpb.Lease/LeaseKeepAlive"), data(id, renewal, false))),
-        calls("/v3electionpb.Election/Observe", election),
-        calls("/v3lockpb.Lock/Lock", lock),
+        calls("/v3electionpb.Election/Observe", () -> election),
+        calls(LOCK, ClientMemoryEstimateTest::nextLockRequest),
         streams(
             "JSON watch over HTTP/2",
+            1,
             id -> join(request(id, "POST", "/v3/watch", 0), data(id, text(JSON_WATCH), true))),
-        new Wave("gRPC connection", CONNECTIONS, PREFACE, 1, id -> watchers(id, 1, false)),
-        new Wave(
-            "HTTP/1.1 connection", CONNECTIONS, new byte[0], 1, _ -> post("/v3/watch", JSON_WATCH)),
-        new Wave("WebSocket", CONNECTIONS, new byte[0], 1, _ -> upgrade("/v3/watch")));
+        connections("gRPC connection", 1, PREFACE, id -> watchers(id, 1, false)),
+        connections("HTTP/1.1 connection", 1, new byte[0], _ -> post("/v3/watch", JSON_WATCH)),
+        connections("WebSocket", 0, new byte[0], _ -> upgrade("/v3/watch")));
   }
 
-  private static Wave streams(String name, IntFunction<byte[]> stream) {
-    return new Wave(name, 10, PREFACE, STREAMS / 10, stream);
+  private static IdleWave streams(String name, int watchers, IntFunction<byte[]> stream) {
+    return new IdleWave(new Wave(name, 10, PREFACE, STREAMS / 10, stream), watchers);
   }
 
-  private static Wave calls(String method, MessageLite.Builder request) {
-    return streams(method, id -> join(call(id, method), data(id, encoded(request), true)));
+  private static IdleWave connections(
+      String name, int watchers, byte[] opening, IntFunction<byte[]> call) {
+    return new IdleWave(new Wave(name, CONNECTIONS, opening, 1, call), watchers);
+  }
+
+  private static IdleWave calls(String method, Supplier<MessageLite.Builder> request) {
+    return streams(method, 1, id -> join(call(id, method), data(id, encoded(request.get()), true)));
+  }
+
+  private static void holdLocks(Store store) {
+    for (int i = 0; i < LOCKS; i++) {
+      store.put(PutRequest.newBuilder().setKey(key("l" + i + "/holder")));
+    }
+  }
+
+  private static LockRequest.Builder nextLockRequest() {
+    int lease = USED_LEASES.incrementAndGet();
+    return LockRequest.newBuilder().setName(key("l" + lease % LOCKS)).setLease(lease);
+  }
+
+  /** The lease of a call that names none would expire during a later measurement. */
+  private static void grantLeasesOfNextWave(Store store) {
+    IntStream.rangeClosed(1, STREAMS)
+        .parallel()
+        .forEach(i -> store.grantLease((long) USED_LEASES.get() + i, 3_600));
   }
 
   /** Each watcher has a key of its own, so that none shares an entry of the index. */
@@ -130,15 +166,29 @@ class ClientMemoryEstimateTest {
 
   private record Usage(long heapBytes, long chargedBytes) {}
 
-  /** Returns the usage once all calls have started and the charge no longer changes. */
-  private static Usage send(MemberProcess member, MisbehavingClients clients, Wave wave)
+  /** Returns the usage once all calls are idle and the charge no longer changes. */
+  private static Usage send(
+      MemberProcess member, Store store, MisbehavingClients clients, IdleWave idle)
       throws IOException {
-    long expected = startedCalls(member) + (long) wave.connections() * wave.parts();
+    var wave = idle.wave();
+    if (wave.name().equals(LOCK)) {
+      grantLeasesOfNextWave(store);
+    }
+    long count = (long) wave.connections() * wave.parts();
+    long expected = startedCalls(member) + count;
+    long watchers = watcherCount(member) + count * idle.watchersPerCall();
     clients.send(wave);
     await(wave.name()).atMost(TestProcess.PATIENCE).until(() -> startedCalls(member) >= expected);
+    await(wave.name())
+        .atMost(TestProcess.PATIENCE)
+        .untilAsserted(() -> assertThat(watcherCount(member)).isEqualTo(watchers));
     return await(wave.name())
         .atMost(TestProcess.PATIENCE)
         .until(() -> usage(member), usage -> usage.chargedBytes == charged(member));
+  }
+
+  private static long watcherCount(MemberProcess member) throws IOException {
+    return ClientMemoryTest.metric(member, "etcd_debugging_mvcc_watcher_total");
   }
 
   private static long startedCalls(MemberProcess member) throws IOException {
