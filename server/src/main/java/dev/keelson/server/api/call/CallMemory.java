@@ -103,6 +103,11 @@ final class CallMemory {
     return references.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
   }
 
+  /** Whether a queue refers to the open call. */
+  boolean isQueued() {
+    return references.get() > 1;
+  }
+
   void release() {
     if (references.decrementAndGet() == 0) {
       leaveRequestShare();

@@ -48,6 +48,9 @@ public final class ClientAccount {
   private final AtomicLong expectedResult = new AtomicLong(NO_RESULT_YET);
   private volatile long activeTick;
 
+  /** See {@link #holdUntilUnused}. */
+  private final AtomicLong lastBytes = new AtomicLong();
+
   // Confined to the connection's thread.
   private final SequencedSet<Consumer<Status>> listeners = new LinkedHashSet<>();
   private boolean decoded;
@@ -100,6 +103,18 @@ public final class ClientAccount {
     if (charged != 0) {
       memoryBudget.charge(charged, state >= CLOSED);
     }
+    if (state > CLOSED && lastBytes.compareAndSet(after, 0)) {
+      add(Use.STATE, -after);
+    }
+  }
+
+  /**
+   * Charges the objects of the connection until it is closed and nothing else is charged, because
+   * calls in queues still refer to them. Called once, while another reservation is not empty.
+   */
+  void holdUntilUnused(long bytes) {
+    add(Use.STATE, bytes);
+    lastBytes.set(bytes);
   }
 
   /** See {@link VeryLargeShare#resizeArriving}. */

@@ -153,6 +153,7 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
 
   private void closed() {
     account.close();
+    account.holdUntilUnused(fixedBytes);
     state.close();
     undecoded.close();
     unsent.close();

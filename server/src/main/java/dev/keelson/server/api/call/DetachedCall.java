@@ -62,6 +62,11 @@ record DetachedCall(UnaryCall<?, ?> call, boolean dropsQueued) implements CallCo
   }
 
   @Override
+  public void charge(long bytes) {
+    call.charge(bytes);
+  }
+
+  @Override
   public void afterResponses(Runnable work) {
     call.afterResponses(work);
   }

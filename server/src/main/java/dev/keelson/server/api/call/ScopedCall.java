@@ -117,6 +117,9 @@ abstract class ScopedCall<Q, R> extends ServerCall.Listener<InputStream>
       pipeline.failed(e);
     }
     memory.releaseBuffers();
+    if (endThrough != null || memory.isQueued()) {
+      charge(TransportMemory.of(transport));
+    }
     if (endThrough == null) {
       memory.release();
     } else {
@@ -343,6 +346,11 @@ abstract class ScopedCall<Q, R> extends ServerCall.Listener<InputStream>
   @Override
   public final Flow flow() {
     return Flow.of(client(), request, account);
+  }
+
+  @Override
+  public final void charge(long bytes) {
+    memory.requests.add(bytes);
   }
 
   @Override

@@ -15,8 +15,12 @@ import org.jspecify.annotations.Nullable;
  * been. Not thread-safe.
  */
 public final class FairQueue<T> {
+  /** A node with its collections, its key and its entries in the parent. */
+  private static final int NODE_BYTES = 512;
+
   private final Node<T> root = new Node<>(null, "");
   private long sequence;
+  private long createdNodes;
 
   /** An item, from {@link #add} or {@link #start} until {@link #finish}. */
   public static final class Ticket<T> {
@@ -79,8 +83,10 @@ public final class FairQueue<T> {
    * Queues an item.
    *
    * @param cost positive; charged when the item is served
+   * @return the memory of the branches that were created for it, in bytes
    */
-  public void add(Flow flow, T item, long cost) {
+  public long add(Flow flow, T item, long cost) {
+    long before = createdNodes;
     var ticket = enter(flow, item, cost);
     ticket.leaf.items.add(ticket);
     root.waiting++;
@@ -95,6 +101,7 @@ public final class FairQueue<T> {
         parent.ready.add(node);
       }
     }
+    return (createdNodes - before) * NODE_BYTES;
   }
 
   /** Serves an item immediately, ahead of those that wait. */
@@ -112,6 +119,7 @@ public final class FairQueue<T> {
         child = new Node<>(node, key);
         child.tag = node.ready.isEmpty() ? node.virtualTime : earliest(node);
         node.children.put(key, child);
+        createdNodes++;
       }
       child.load += cost;
       node = child;

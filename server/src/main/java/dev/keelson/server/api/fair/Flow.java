@@ -34,6 +34,9 @@ public record Flow(List<Object> path) {
   public interface Source {
     Flow flow();
 
+    /** Adds objects that exist only for this call to its charge in the client memory budget. */
+    default void charge(long bytes) {}
+
     /**
      * Runs work on the connection's thread, after the responses that are already waiting there. It
      * also runs if the call was cancelled.

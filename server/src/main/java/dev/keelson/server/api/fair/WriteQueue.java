@@ -68,6 +68,7 @@ public final class WriteQueue {
     } else if (startOrQueue(write, call.flow())) {
       write.send();
     } else {
+      call.charge(write.branchBytes); // outside the lock, because it can close connections
       drain();
     }
   }
@@ -100,7 +101,7 @@ public final class WriteQueue {
       begin(queue.start(flow, write, write.cost), write.sinceNanos);
       return true;
     }
-    queue.add(flow, write, write.cost);
+    write.branchBytes = queue.add(flow, write, write.cost);
     waiting = queue.size();
     return false;
   }
@@ -175,6 +176,7 @@ public final class WriteQueue {
     private Flow flow = Flow.NONE;
     private int round;
     private boolean bypasses;
+    private long branchBytes;
 
     /** When it was queued, and later when it was sent. */
     private long sinceNanos;

@@ -14,10 +14,12 @@ import dev.keelson.server.api.call.EncodedAnswer;
 import dev.keelson.server.api.call.MemoryReservation;
 import dev.keelson.server.api.call.MessageBytes;
 import dev.keelson.server.api.call.RequestChecks;
+import dev.keelson.server.api.call.TransportMemory;
 import dev.keelson.server.api.gateway.JsonGateway.GatewayEnvironment;
 import dev.keelson.server.api.gateway.JsonGateway.GatewayMethod;
 import dev.keelson.server.api.http.HttpExchange;
 import dev.keelson.server.api.http.HttpHead;
+import dev.keelson.server.api.http.HttpHeads;
 import dev.keelson.server.api.http.HttpReceiver;
 import dev.keelson.server.api.http.HttpReply;
 import dev.keelson.server.support.LargeValueTurn;
@@ -42,7 +44,7 @@ import java.util.function.Consumer;
  * may come from any, and are printed there.
  */
 final class GatewayCall extends ServerCall<InputStream, Object>
-    implements HttpReceiver, CallAudit.Interruptible {
+    implements HttpReceiver, CallAudit.Interruptible, TransportMemory {
   private static final String JSON = "application/json";
 
   /** The array of a request that waits, and its place in the queue. */
@@ -469,6 +471,11 @@ final class GatewayCall extends ServerCall<InputStream, Object>
   @Override
   public Status interruption() {
     return interruption;
+  }
+
+  @Override
+  public long retainedBytes() {
+    return HttpHeads.bytesOf(head);
   }
 
   private void tell(boolean answered) {

@@ -6,6 +6,7 @@ import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.MemoryReservation;
 import dev.keelson.server.api.call.MessageBytes;
 import dev.keelson.server.api.call.RequestChecks;
+import dev.keelson.server.api.call.TransportMemory;
 import dev.keelson.server.support.LargeValueTurn;
 import io.grpc.Attributes;
 import io.grpc.Codec;
@@ -34,7 +35,7 @@ import java.util.function.Supplier;
  * what goes to it is written there, all that is ready at once.
  */
 abstract class GrpcCall<R> extends ServerCall<InputStream, R>
-    implements ChannelFutureListener, CallAudit.Interruptible {
+    implements ChannelFutureListener, CallAudit.Interruptible, TransportMemory {
   /** The HTTP/2 stream with its flow control state, and this call. */
   private static final int STREAM_BYTES = 1_280;
 
@@ -53,6 +54,8 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R>
 
   /** The stream and its headers. */
   private final MemoryReservation state;
+
+  private int stateBytes;
 
   /** The buffers of {@link #reader} and {@link #unread}. */
   private final MemoryReservation input;
@@ -97,7 +100,13 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R>
 
   /** Charges the stream to the budget; false if there is no memory for it. */
   final boolean admit(int headerBytes) {
-    return state.set(STREAM_BYTES + headerBytes);
+    stateBytes = STREAM_BYTES + headerBytes;
+    return state.set(stateBytes);
+  }
+
+  @Override
+  public final long retainedBytes() {
+    return stateBytes;
   }
 
   final void open(Listener<InputStream> opened) {

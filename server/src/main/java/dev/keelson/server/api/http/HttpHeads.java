@@ -14,7 +14,7 @@ public final class HttpHeads {
   private static final int MAX_FIELDS = 128;
 
   /** A request, its exchange and its call. */
-  private static final int REQUEST_BYTES = 2 << 10;
+  private static final int REQUEST_BYTES = 3 << 10;
 
   /** The objects of a header field or a query parameter. */
   private static final int FIELD_BYTES = 192;
@@ -42,13 +42,28 @@ public final class HttpHeads {
         + bytesOf(fields);
   }
 
+  /** The same for a request whose query is parsed. */
+  public static long bytesOf(HttpHead head) {
+    long bytes = bytesOf(head.path(), head.headers());
+    for (var parameter : head.parameters().entrySet()) {
+      for (var value : parameter.getValue()) {
+        bytes += fieldBytes(parameter.getKey(), value);
+      }
+    }
+    return bytes;
+  }
+
   static long bytesOf(
       Iterable<? extends Map.Entry<? extends CharSequence, ? extends CharSequence>> fields) {
     long bytes = 0;
     for (var field : fields) {
-      bytes += FIELD_BYTES + (long) COPIES * (field.getKey().length() + field.getValue().length());
+      bytes += fieldBytes(field.getKey(), field.getValue());
     }
     return bytes;
+  }
+
+  private static long fieldBytes(CharSequence name, CharSequence value) {
+    return FIELD_BYTES + (long) COPIES * (name.length() + value.length());
   }
 
   private static final class LimitedHeadersFactory implements HttpHeadersFactory {

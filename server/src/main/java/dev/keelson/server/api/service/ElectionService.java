@@ -98,13 +98,13 @@ final class ElectionService {
     }
 
     /** E1, E2: the header is that of the first transaction. */
-    void won(QueueWaiter waiter, QueuePosition position, ResponseHeader header) {
+    void won(QueueWaiter waiter, long createRevision, ResponseHeader header) {
       waiter.hold();
       var leader =
           LeaderKey.newBuilder()
               .setName(request.getName())
               .setKey(key())
-              .setRev(position.createRevision())
+              .setRev(createRevision)
               .setLease(lease);
       answer.success(CampaignResponse.newBuilder().setHeader(header).setLeader(leader).build());
     }
@@ -112,6 +112,10 @@ final class ElectionService {
 
   private void stand(Candidacy candidacy, TxnResponse response) {
     var position = QueuePosition.of(response);
+    // The callbacks must not capture the response or the position, which contain stored values.
+    var header = response.getHeader();
+    long createRevision = position.createRevision();
+    boolean isFirst = position.isFirst();
     var waiter =
         new QueueWaiter(
             kv,
@@ -119,16 +123,16 @@ final class ElectionService {
             candidacy.call,
             candidacy.prefix(),
             candidacy.key(),
-            position.createRevision(),
-            reached -> candidacy.won(reached, position, response.getHeader()),
+            createRevision,
+            reached -> candidacy.won(reached, createRevision, header),
             candidacy.answer);
-    if (!position.isFirst() || SessionLeases.isOfCall(candidacy.request.getLease())) {
+    if (!isFirst || SessionLeases.isOfCall(candidacy.request.getLease())) {
       waiter.guard();
     }
     Runnable wait =
         () -> {
-          if (position.isFirst()) {
-            candidacy.won(waiter, position, response.getHeader());
+          if (isFirst) {
+            candidacy.won(waiter, createRevision, header);
           } else {
             waiter.await();
           }
@@ -138,8 +142,7 @@ final class ElectionService {
       wait.run();
     } else {
       // E2: the same lease with another value.
-      var txn =
-          QueueKeys.proclaim(candidacy.key(), position.createRevision(), value, candidacy.lease);
+      var txn = QueueKeys.proclaim(candidacy.key(), createRevision, value, candidacy.lease);
       ifLeader(txn, candidacy.call, candidacy.answer, unused -> wait.run());
     }
   }

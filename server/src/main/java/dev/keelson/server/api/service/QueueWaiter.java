@@ -11,7 +11,7 @@ import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.apply.WireKeyValues;
 import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.storage.mvcc.Change;
-import dev.keelson.storage.mvcc.KeyRange;
+import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
@@ -35,6 +35,7 @@ final class QueueWaiter {
   private final Permit permit;
   private Optional<KeyWatch.Registration> following = Optional.empty();
   private boolean provisional = true;
+  private long followedKeyBytes;
 
   /**
    * A place that is taken in the log.
@@ -121,15 +122,19 @@ final class QueueWaiter {
           if (older.isEmpty()) {
             reached.accept(this);
           } else {
-            follow(QueueKeys.rangeOf(older.getFirst()), revision + 1);
+            follow(older.getFirst(), revision + 1);
           }
         });
   }
 
-  private void follow(KeyRange older, long fromRevision) {
+  private void follow(KeyValue older, long fromRevision) {
     unfollow(); // two changes of one key may have made us look twice
     if (provisional) {
-      following = Optional.of(watch.follow(call, older, fromRevision, new Leaving()));
+      // Any client can put a much longer key than ours under the prefix.
+      call.charge(older.key().length() - followedKeyBytes);
+      followedKeyBytes = older.key().length();
+      following =
+          Optional.of(watch.follow(call, QueueKeys.rangeOf(older), fromRevision, new Leaving()));
     }
   }
 

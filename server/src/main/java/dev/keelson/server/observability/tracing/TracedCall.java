@@ -1,6 +1,7 @@
 package dev.keelson.server.observability.tracing;
 
 import dev.keelson.server.api.call.MessageBytes;
+import dev.keelson.server.api.call.TransportMemory;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.KnownLength;
@@ -23,7 +24,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * A call that is recorded: its own span, and within it one for each operation that its messages ask
  * for. Messages come on the connection's thread, answers from any.
  */
-final class TracedCall<R> extends SimpleForwardingServerCall<InputStream, R> {
+final class TracedCall<R> extends SimpleForwardingServerCall<InputStream, R>
+    implements TransportMemory {
   private static final AttributeKey<Long> STATUS = AttributeKey.longKey("rpc.grpc.status_code");
 
   private final Tracer tracer;
@@ -107,6 +109,11 @@ final class TracedCall<R> extends SimpleForwardingServerCall<InputStream, R> {
   public void close(Status status, Metadata trailers) {
     end(status);
     super.close(status, trailers);
+  }
+
+  @Override
+  public long retainedBytes() {
+    return TransportMemory.of(delegate());
   }
 
   /** Only the first end of a span counts. */

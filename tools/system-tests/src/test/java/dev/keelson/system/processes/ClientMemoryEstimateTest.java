@@ -9,27 +9,23 @@ import static dev.keelson.system.processes.ClientBytes.preface;
 import static dev.keelson.system.processes.ClientBytes.request;
 import static dev.keelson.system.processes.ClientBytes.text;
 import static dev.keelson.system.processes.ClientBytes.upgrade;
+import static dev.keelson.system.processes.HeapUsage.awaitTotal;
+import static dev.keelson.system.processes.HeapUsage.total;
 import static dev.keelson.system.processes.Misbehavior.key;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.MessageLite;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.api.etcdserverpb.WatchRequest;
+import dev.keelson.api.v3electionpb.CampaignRequest;
 import dev.keelson.api.v3electionpb.LeaderRequest;
 import dev.keelson.api.v3lockpb.LockRequest;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
-import dev.keelson.member.testing.Program;
-import dev.keelson.member.testing.TestProcess;
 import dev.keelson.system.processes.Misbehavior.Wave;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -43,42 +39,39 @@ import org.junit.jupiter.api.Test;
 @Tag("safety")
 @Tag("full")
 class ClientMemoryEstimateTest {
-  /** The object layout of the native program, which is the largest that we ship. */
-  private static final Program WIDE_REFERENCES =
-      Program.Keelson.onJvm(
-          "-XX:-UseCompressedOops", "-XX:+UseCompactObjectHeaders", "-XX:MarkSweepDeadRatio=0");
-
   private static final AtomicInteger KEYS = new AtomicInteger();
   private static final AtomicInteger USED_LEASES = new AtomicInteger();
+  private static final long CAMPAIGN_LEASE = 1_000_000;
   private static final int LOCKS = 50;
   private static final int CONNECTIONS = 400;
   private static final int STREAMS = 1_000;
   private static final byte[] PREFACE = preface(1 << 30);
   private static final String WATCH = "/etcdserverpb.Watch/Watch";
   private static final String LOCK = "/v3lockpb.Lock/Lock";
+  private static final String RENEWAL = "renewal stream";
+  private static final String STARTED = "grpc_server_started_total";
+  private static final String SENT = "grpc_server_msg_sent_total";
+  private static final String WATCHERS = "etcd_debugging_mvcc_watcher_total";
   private static final String JSON_WATCH = "{\"create_request\":{\"key\":\"YQ==\"}}";
 
   @Test
   @Tag("MEM-bound")
   void idleClientsHoldNoMoreHeapThanTheyAreCharged() throws Exception {
     var softly = new SoftAssertions();
-    try (var cluster = ProcessCluster.prepare(WIDE_REFERENCES, 1, List.of(Clusters.PATIENT))) {
+    try (var cluster =
+        ProcessCluster.prepare(HeapUsage.WIDE_REFERENCES, 1, List.of(Clusters.PATIENT))) {
       var member = cluster.member(0);
       member.start();
       member.awaitServing();
       try (var clients = new MisbehavingClients(ClientMemoryTest.address(member));
           var store = Store.connect(member.endpoint())) {
         holdLocks(store);
+        electLargeLeader(store);
         for (var idle : waves()) {
-          var wave = idle.wave();
           // The first wave loads classes and fills pools.
           var before = send(member, store, clients, idle);
-          var after = send(member, store, clients, idle);
-          int count = wave.connections() * wave.parts();
-          long heap = (after.heapBytes - before.heapBytes) / count;
-          long charged = (after.chargedBytes - before.chargedBytes) / count;
-          System.out.printf("%s: %d bytes of heap, %d charged%n", wave.name(), heap, charged);
-          softly.assertThat(heap).as(wave.name()).isBetween(charged / 4, charged);
+          send(member, store, clients, idle)
+              .assertChargedSince(before, idle.wave(), "idle", softly);
         }
       }
     }
@@ -90,6 +83,7 @@ class ClientMemoryEstimateTest {
 
   private static List<IdleWave> waves() {
     var election = LeaderRequest.newBuilder().setName(key("election"));
+    var campaign = CampaignRequest.newBuilder().setName(key("large")).setLease(CAMPAIGN_LEASE);
     byte[] renewal = encoded(LeaseKeepAliveRequest.newBuilder().setID(1));
     return List.of(
         streams("unfinished put", 0, id -> call(id, "/etcdserverpb.KV/Put")),
@@ -101,10 +95,11 @@ class ClientMemoryEstimateTest {
         streams("stream with 20 key watchers", 20, id -> watchers(id, 20, false)),
         streams("stream with 20 range watchers", 20, id -> watchers(id, 20, true)),
         streams(
-            "renewal stream",
+            RENEWAL,
             0,
             id -> join(call(id, "/etcdserverpb.Lease/LeaseKeepAlive"), data(id, renewal, false))),
         calls("/v3electionpb.Election/Observe", () -> election),
+        calls("/v3electionpb.Election/Campaign", () -> campaign),
         calls(LOCK, ClientMemoryEstimateTest::nextLockRequest),
         streams(
             "JSON watch over HTTP/2",
@@ -132,6 +127,13 @@ class ClientMemoryEstimateTest {
     for (int i = 0; i < LOCKS; i++) {
       store.put(PutRequest.newBuilder().setKey(key("l" + i + "/holder")));
     }
+  }
+
+  /** Campaigns with the same lease all read the leader's value, and watch its key. */
+  private static void electLargeLeader(Store store) {
+    var large = key("large/" + "x".repeat(4_000));
+    store.put(PutRequest.newBuilder().setKey(large).setValue(large));
+    store.grantLease(CAMPAIGN_LEASE, 3_600);
   }
 
   private static LockRequest.Builder nextLockRequest() {
@@ -164,10 +166,8 @@ class ClientMemoryEstimateTest {
     return message(request.build().toByteArray(), false);
   }
 
-  private record Usage(long heapBytes, long chargedBytes) {}
-
-  /** Returns the usage once all calls are idle and the charge no longer changes. */
-  private static Usage send(
+  /** Returns the usage once all calls are idle. */
+  private static HeapUsage send(
       MemberProcess member, Store store, MisbehavingClients clients, IdleWave idle)
       throws IOException {
     var wave = idle.wave();
@@ -175,51 +175,13 @@ class ClientMemoryEstimateTest {
       grantLeasesOfNextWave(store);
     }
     long count = (long) wave.connections() * wave.parts();
-    long expected = startedCalls(member) + count;
-    long watchers = watcherCount(member) + count * idle.watchersPerCall();
+    long started = total(member, STARTED) + count;
+    long watchers = total(member, WATCHERS) + count * idle.watchersPerCall();
+    long responses = wave.name().equals(RENEWAL) ? total(member, SENT) + count : 0;
     clients.send(wave);
-    await(wave.name()).atMost(TestProcess.PATIENCE).until(() -> startedCalls(member) >= expected);
-    await(wave.name())
-        .atMost(TestProcess.PATIENCE)
-        .untilAsserted(() -> assertThat(watcherCount(member)).isEqualTo(watchers));
-    return await(wave.name())
-        .atMost(TestProcess.PATIENCE)
-        .until(() -> usage(member), usage -> usage.chargedBytes == charged(member));
-  }
-
-  private static long watcherCount(MemberProcess member) throws IOException {
-    return ClientMemoryTest.metric(member, "etcd_debugging_mvcc_watcher_total");
-  }
-
-  private static long startedCalls(MemberProcess member) throws IOException {
-    return ClientMemoryTest.get(member, "/metrics")
-        .lines()
-        .filter(line -> line.startsWith("grpc_server_started_total{"))
-        .mapToLong(ClientMemoryEstimateTest::lastNumber)
-        .sum();
-  }
-
-  private static long charged(MemberProcess member) {
-    try {
-      return ClientMemoryTest.metric(member, "keelson_client_memory_bytes");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static Usage usage(MemberProcess member) throws IOException, InterruptedException {
-    long charged = charged(member);
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    var process =
-        new ProcessBuilder(jcmd, Long.toString(member.pid()), "GC.class_histogram")
-            .redirectErrorStream(true)
-            .start();
-    var histogram = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(histogram).isZero();
-    return new Usage(lastNumber(histogram.strip()), charged);
-  }
-
-  private static long lastNumber(String text) {
-    return (long) Double.parseDouble(text.substring(text.lastIndexOf(' ')));
+    awaitTotal(member, STARTED, started);
+    awaitTotal(member, WATCHERS, watchers);
+    awaitTotal(member, SENT, responses);
+    return HeapUsage.of(member);
   }
 }
