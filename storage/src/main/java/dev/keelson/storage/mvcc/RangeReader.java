@@ -246,8 +246,10 @@ final class RangeReader {
       return kv;
     }
     long lease = keepsLease(query) ? kv.lease() : 0;
+    // A key that was read with its value shares an array with it.
+    var key = kv.value().isEmpty() ? kv.key() : Bytes.wrap(kv.key().toArray());
     return new KeyValue(
-        kv.key(), kv.createRevision(), kv.modRevision(), kv.version(), Bytes.EMPTY, lease);
+        key, kv.createRevision(), kv.modRevision(), kv.version(), Bytes.EMPTY, lease);
   }
 
   static boolean keepsLease(RangeQuery keysOnly) {

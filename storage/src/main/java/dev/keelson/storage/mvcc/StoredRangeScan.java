@@ -96,6 +96,7 @@ final class StoredRangeScan implements RangeScan {
         var key = visible.key();
         if ((query.limit() > 0 && size == query.limit()) || !add(key, head)) {
           more = true;
+          limits.memory().take(key.length()); // kept as long as this scan
           nextKey = key;
           uncounted = Optional.of(ScanBounds.from(key, query.range()));
           break;

@@ -127,6 +127,41 @@ class RangeScanTest {
   }
 
   @Test
+  void theKeyAfterAPageIsCharged() {
+    var store = store(0);
+    put(store, Bytes.wrap(new byte[1]), new byte[1]);
+    put(store, Bytes.wrap(new byte[100_000]), new byte[1]);
+    var taken = new AtomicLong();
+
+    try (var view = store.openView()) {
+      Scans.read(view.scan(ALL.withLimit(1), plenty(taken::addAndGet)));
+    }
+
+    assertThat(taken).hasValue(100_000);
+  }
+
+  @Test
+  void keysThatWereSortedByValueDoNotKeepTheirValues() {
+    var store = store(0);
+    put(store, key(0), new byte[10_000]);
+    var query =
+        new RangeQuery(
+            ALL.range(),
+            0,
+            0,
+            RangeQuery.SortOrder.ASCEND,
+            RangeQuery.SortTarget.VALUE,
+            RangeQuery.Projection.KEYS_ONLY,
+            RangeQuery.RevisionFilters.NONE);
+
+    try (var view = store.openView()) {
+      var key = ((RangeOutcome.Found) view.range(query)).kvs().getFirst().key();
+
+      assertThat(key.backingArray()).isEqualTo(key(0).toArray());
+    }
+  }
+
+  @Test
   void aClosedViewIsNotRead() {
     var store = store(0);
     put(store, key(0), new byte[1]);

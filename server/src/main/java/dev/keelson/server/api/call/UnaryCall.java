@@ -26,6 +26,9 @@ final class UnaryCall<Q, R> extends ScopedCall<Q, R> implements CallContext, Ans
   /** A larger request that finds no memory is rejected without being parsed. */
   private static final int MAX_LIGHT_BYTES = 256 << 10;
 
+  /** A boxed number and its place in a list. */
+  private static final long LEASE_ID_BYTES = 32;
+
   private static final byte[] NO_MESSAGE = {};
   private static final Status MISSING_REQUEST =
       Status.INTERNAL.withDescription("no request message for a unary call");
@@ -195,12 +198,13 @@ final class UnaryCall<Q, R> extends ScopedCall<Q, R> implements CallContext, Ans
         });
   }
 
-  /** The stored values that a write returns. A small request can ask for many megabytes. */
+  /** The stored data in a result. A small request can ask for many megabytes. */
   static long valueBytes(Outcome<?> outcome) {
     return switch (outcome instanceof Outcome.Success<?>(var value) ? value : null) {
       case ApplyResult.PutDone done -> footprint(done.previous());
       case ApplyResult.DeleteDone done -> footprint(done.previous());
       case ApplyResult.TxnDone done -> done.response().getSerializedSize();
+      case List<?> leaseIds -> LEASE_ID_BYTES * leaseIds.size();
       case null, default -> 0;
     };
   }

@@ -234,10 +234,10 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     writable();
   }
 
-  /** The hub holds both ends of the watched range, or the leader's key. */
+  /** The hub holds both ends of the watched range, or a second copy of the leader's key. */
   @Override
   public long stateBytes() {
-    return STREAM_BYTES + 2L * prefix.size() + leaderKeyBytes + waitingBytes;
+    return STREAM_BYTES + 2L * prefix.size() + 2L * leaderKeyBytes + waitingBytes;
   }
 
   private void fail(EtcdError error) {

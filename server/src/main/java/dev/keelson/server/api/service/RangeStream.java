@@ -359,6 +359,12 @@ final class RangeStream {
       }
     }
 
+    /** The key at which the stream continues. */
+    @Override
+    public long stateBytes() {
+      return waiting.map(position -> position.request().getKey().size()).orElse(0);
+    }
+
     @Override
     public long unsentBytes() {
       return sorted.isEmpty() ? 0 : bytesOf(sorted);

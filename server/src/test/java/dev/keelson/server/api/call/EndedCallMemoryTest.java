@@ -19,6 +19,8 @@ import dev.keelson.server.api.service.MemoryStore;
 import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.state.apply.ApplyResult;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -152,6 +154,18 @@ class EndedCallMemoryTest {
     pending.join().complete(new Outcome.Success<>(new ApplyResult.TxnDone(1, response.build())));
 
     assertThat(call.budget.evictions()).isZero();
+  }
+
+  @Test
+  void aListOfLeasesStaysChargedWhileItWaitsForARead() {
+    var pending = new CompletableFuture<Completion<List<Long>>>();
+    var call =
+        unary(scope -> pending.complete(scope.onOutcome(_ -> scope.read(Extent.RANGE, _ -> {}))));
+
+    pending.join().complete(new Outcome.Success<>(Collections.nCopies(100_000, 1L)));
+    call.tasks.remove().run();
+
+    assertChargedUntilItsTasksHaveRun(call);
   }
 
   private static void assertChargedUntilItsTasksHaveRun(ManualCall<?, ?> call) {

@@ -99,7 +99,7 @@ class ObserveStreamTest {
 
     assertThat(((KeyRange.Single) watch.range).key().backingArray()).isEqualTo(KEY.toArray());
     assertThat(observer.stateBytes())
-        .isEqualTo(ObserveStream.STREAM_BYTES + 2L * "e/".length() + KEY.length());
+        .isEqualTo(ObserveStream.STREAM_BYTES + 2L * "e/".length() + 2L * KEY.length());
   }
 
   private ObserveStream observe() {

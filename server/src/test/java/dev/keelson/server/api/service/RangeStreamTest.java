@@ -11,16 +11,22 @@ import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.RangeStreamResponse;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.api.call.CallBudget;
 import dev.keelson.server.api.call.ClientAccount.Use;
+import dev.keelson.server.api.call.ManualCall;
 import dev.keelson.server.api.call.TestAccess;
+import dev.keelson.server.api.fair.RateLimits;
+import dev.keelson.server.api.fair.RateMeasures;
 import dev.keelson.server.api.port.TestPort;
+import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.auth.AuthState;
 import dev.keelson.server.state.auth.NoTokens;
 import dev.keelson.server.state.auth.PublishedAuthState;
 import dev.keelson.server.state.auth.TestStates;
+import dev.keelson.server.state.quota.QuotaRules;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.ArrayList;
@@ -269,6 +275,29 @@ class RangeStreamTest {
         });
     // Nobody asked for more while the other one read all of its 40 MB.
     assertThat(compacted.merged().getKvsCount()).isBetween(1, 150);
+  }
+
+  @Test
+  @Tag("MEM-bound")
+  void aPausedStreamIsChargedForItsNextKey() {
+    fill(10, 10);
+    put("z".repeat(1_000_000), 10);
+    var call = new ManualCall<>(KVGrpc.getRangeStreamMethod(), port.store::openView);
+    var identity = new ServerIdentity(TestPort.CLUSTER, FakeReplica.MEMBER);
+    var headers = new ResponseHeaders(identity, port.replica::status, port.store::revision);
+    var rates =
+        new RateLimits(() -> QuotaRules.NONE, new ManualClock(), () -> 0, new RateMeasures());
+    var streams =
+        new RangeStream(port.replica, headers, TestAccess.OFF, new RateGate(rates, call.budget));
+
+    call.stream(
+        all().setSerializable(true).build(),
+        sink -> streams.open(sink, RangeStreamAnswer::message));
+    call.setReady(false);
+    call.run();
+
+    assertThat(call.sent).hasSize(1);
+    assertThat(call.account.heldBytes()).isGreaterThan(1_000_000);
   }
 
   @Test
