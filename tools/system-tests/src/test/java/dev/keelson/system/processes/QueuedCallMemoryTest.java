@@ -96,7 +96,7 @@ class QueuedCallMemoryTest {
   @MethodSource("waves")
   @Tag("MEM-bound")
   void queuedCallsHoldNoMoreHeapThanTheyAreCharged(Wave wave) throws IOException {
-    try (var silentPeer = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+    try (var silentPeer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var cluster = ProcessCluster.start(HeapUsage.WIDE_REFERENCES, 1, FLAGS);
         var store = Store.connect(cluster.member(0).endpoint())) {
       var peer =
