@@ -42,6 +42,9 @@ class MemoryLimitTest {
 
   private static final int TRANSFERS = Tier.choose(200, 2_000);
 
+  /** The timeout detects a stalled member, so a longer run must not require a faster machine. */
+  private static final int TRANSFERS_PER_TIMEOUT = 200;
+
   /** The resident size includes shared files, which do not count toward the limit. */
   @ParameterizedTest(name = "{0} MiB")
   @CsvSource({"512, 576", "1024, 950"})
@@ -133,7 +136,9 @@ class MemoryLimitTest {
       throws IOException {
     try (var load = new Load(List.of(member.endpoint()))) {
       clients.accept(load);
-      load.awaitTransfers(transfers, member::isAlive);
+      for (int done = 0; done < transfers; done += TRANSFERS_PER_TIMEOUT) {
+        load.awaitTransfers(done + TRANSFERS_PER_TIMEOUT, member::isAlive);
+      }
     } catch (RuntimeException | AssertionError e) {
       throw new AssertionError("exit code " + member.exitCode() + "\n" + member.logTail(), e);
     }
