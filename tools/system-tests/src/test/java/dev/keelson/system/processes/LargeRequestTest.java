@@ -154,7 +154,8 @@ class LargeRequestTest {
           try (var load = new Load(cluster.endpoints())) {
             clients.forEach(client -> client.addTo(load, value));
             load.awaitTransfers(
-                Tier.choose(20, 100),
+                Tier.choose(1, 5),
+                20,
                 () -> cluster.members().stream().allMatch(MemberProcess::isAlive));
           }
           assertThat(cluster.members()).allMatch(MemberProcess::isAlive);

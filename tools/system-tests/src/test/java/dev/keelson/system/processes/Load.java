@@ -174,19 +174,23 @@ final class Load implements AutoCloseable {
   }
 
   /**
-   * Runs until this many large requests and responses have got through. Fails if a member exits.
+   * Waits for large requests and responses, and fails if a member exits. Each round has its own
+   * timeout, so that a longer run does not require a faster machine.
    *
    * @param alive whether all members run
    */
-  void awaitTransfers(int count, BooleanSupplier alive) {
-    await()
-        .atMost(Clusters.PATIENCE)
-        .failFast("a member has exited", () -> !alive.getAsBoolean())
-        .untilAsserted(
-            () ->
-                assertThat(transfers.get())
-                    .as("progress with %s", outcomes)
-                    .isGreaterThanOrEqualTo(count));
+  void awaitTransfers(int rounds, int perRound, BooleanSupplier alive) {
+    for (int round = 1; round <= rounds; round++) {
+      int count = round * perRound;
+      await()
+          .atMost(Clusters.PATIENCE)
+          .failFast("a member has exited", () -> !alive.getAsBoolean())
+          .untilAsserted(
+              () ->
+                  assertThat(transfers.get())
+                      .as("progress with %s", outcomes)
+                      .isGreaterThanOrEqualTo(count));
+    }
     System.out.println("outcomes: " + new TreeMap<>(outcomes));
     assertThat(outcomes.keySet()).isSubsetOf(EXPECTED);
   }

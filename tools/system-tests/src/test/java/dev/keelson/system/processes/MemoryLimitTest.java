@@ -40,11 +40,6 @@ class MemoryLimitTest {
 
   private static final int VALUES = Tier.choose(60, 200);
 
-  private static final int TRANSFERS = Tier.choose(200, 2_000);
-
-  /** The timeout detects a stalled member, so a longer run must not require a faster machine. */
-  private static final int TRANSFERS_PER_TIMEOUT = 200;
-
   /** The resident size includes shared files, which do not count toward the limit. */
   @ParameterizedTest(name = "{0} MiB")
   @CsvSource({"512, 576", "1024, 950"})
@@ -63,10 +58,9 @@ class MemoryLimitTest {
           store.put(Load.put(i, value));
         }
       }
-      run(member, TRANSFERS, load -> load.call(20, 50, i -> Load.getAndPut(i % VALUES)));
+      run(member, load -> load.call(20, 50, i -> Load.getAndPut(i % VALUES)));
       run(
           member,
-          TRANSFERS,
           load -> {
             load.watch(4, true, 0);
             load.call(10, 4, i -> Load.put(i % VALUES, value).setPrevKv(true));
@@ -106,7 +100,6 @@ class MemoryLimitTest {
       }
       run(
           member,
-          TRANSFERS,
           load -> {
             load.watch(4, true, 0);
             load.call(2, 2, i -> puts(i % batches, value));
@@ -132,13 +125,10 @@ class MemoryLimitTest {
         .toString();
   }
 
-  private static void run(MemberProcess member, int transfers, Consumer<Load> clients)
-      throws IOException {
+  private static void run(MemberProcess member, Consumer<Load> clients) throws IOException {
     try (var load = new Load(List.of(member.endpoint()))) {
       clients.accept(load);
-      for (int done = 0; done < transfers; done += TRANSFERS_PER_TIMEOUT) {
-        load.awaitTransfers(done + TRANSFERS_PER_TIMEOUT, member::isAlive);
-      }
+      load.awaitTransfers(Tier.choose(1, 10), 200, member::isAlive);
     } catch (RuntimeException | AssertionError e) {
       throw new AssertionError("exit code " + member.exitCode() + "\n" + member.logTail(), e);
     }
