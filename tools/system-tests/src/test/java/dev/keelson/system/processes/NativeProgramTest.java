@@ -212,11 +212,15 @@ done
               .atMost(Clusters.PATIENCE)
               .until(() -> member.logText().contains("CPU profile started"));
           bash(cluster.endpoints(), "keelson bench put --endpoints=$AT --warmup=0 --seconds=3");
+          // Signals can be delivered in any order.
           await()
               .atMost(Clusters.PATIENCE)
-              .until(() -> member.logText().contains("CPU profile written"));
+              .untilAsserted(
+                  () ->
+                      assertThat(member.logText())
+                          .contains(
+                              "\"keelson-apply\"", "heap dump written", "CPU profile written"));
 
-          assertThat(member.logText()).contains("\"keelson-apply\"", "heap dump written");
           assertThat(
                   bash(
                       cluster.endpoints(), "stat -c %a heap-* cpu-*; head -c 12 heap-*; cat cpu-*"))
