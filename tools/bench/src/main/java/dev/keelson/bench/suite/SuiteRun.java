@@ -76,15 +76,10 @@ final class SuiteRun {
     var members = Members.start(store, workspace, 3);
     boolean light = plan.loads().contains(Load.LIGHT);
     String load = light ? "txn --no-prefill --value-size 1500" : "mixed --no-prefill";
-    generator.run(members.arguments(load, 0, plan.rehearsalSeconds(), 0));
+    runUnmeasured(members.arguments(load, 0, plan.rehearsalSeconds(), 0));
     for (var each : plan.loads()) {
       if (conditions.warm && each.isSteady() && !each.usesTls()) {
-        try {
-          generate(each, members, 0, 1, 0);
-        } catch (SuiteException e) {
-          // One second may end before the first response. A real problem shows in the trial.
-          progress.say("no warm-up of the generator for " + each.title() + ": " + e.getMessage());
-        }
+        runUnmeasured(arguments(each, members, 0, 1, 0));
       }
     }
     workspace.clear();
@@ -144,7 +139,8 @@ final class SuiteRun {
       warmUp(load, store, members, round);
       warmup = 1;
     }
-    var measured = generate(load, members, warmup, plan.measuredSeconds(load), round);
+    var measured =
+        generator.run(arguments(load, members, warmup, plan.measuredSeconds(load), round));
     var trial = new Result.Trial(load, store.name(), round, loopMicros, measured);
     trials.add(trial);
     return load == Load.IDLE
@@ -154,11 +150,22 @@ final class SuiteRun {
                 Figure.OPS.text(Figure.OPS.of(trial)), Figure.P99.text(Figure.P99.of(trial)));
   }
 
-  private Measurement generate(Load load, Members members, int warmup, int seconds, int round)
-      throws SuiteException {
+  private List<String> arguments(Load load, Members members, int warmup, int seconds, int round) {
     var arguments = new ArrayList<>(members.arguments(load.arguments(), warmup, seconds, round));
     arguments.addAll(conditions.loadArguments());
-    return generator.run(arguments);
+    return arguments;
+  }
+
+  /** A short warm-up can end before the first response. A real problem also fails the trial. */
+  private void runUnmeasured(List<String> arguments) throws SuiteException {
+    try {
+      generator.run(arguments);
+    } catch (SuiteException e) {
+      if (workspace.isClosed()) {
+        throw e;
+      }
+      progress.say("warm-up failed: " + e.getMessage());
+    }
   }
 
   /** Repeats the load until the JIT compilers are nearly idle. Other programs need no time. */
@@ -173,7 +180,7 @@ final class SuiteRun {
       workspace.run("renice -n \"$(nice)\" -p \"$@\" || :", ids.toList());
       long began = System.nanoTime();
       long before = compilers.stream().mapToLong(ThreadTimes::busyNanos).sum();
-      generate(load, members, 0, WARMUP_STEP_SECONDS, round);
+      runUnmeasured(arguments(load, members, 0, WARMUP_STEP_SECONDS, round));
       // The difference is negative if a compiler thread has exited.
       long busy = compilers.stream().mapToLong(ThreadTimes::busyNanos).sum() - before;
       if (busy >= 0

@@ -1,10 +1,18 @@
 package dev.keelson.system.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.keelson.bench.suite.Generator;
+import dev.keelson.bench.suite.Store;
+import dev.keelson.bench.suite.SuiteException;
+import dev.keelson.bench.suite.SuiteSession;
+import dev.keelson.bench.suite.Workspace;
 import dev.keelson.cli.KeelsonProcess;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.Members;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,6 +55,28 @@ class DistributionSuiteTest {
     assertThat(Files.readString(directory.resolve("found/results.html")))
         .contains("Keelson compared with etcd");
     assertThat(directory.resolve("found/results.md")).content().contains("## Failover");
+  }
+
+  @Test
+  void onlyAMeasuredLoadCanFailTheRun(@TempDir Path directory) throws Exception {
+    Generator failing =
+        arguments -> {
+          boolean isWarmUp = arguments.get(arguments.indexOf("--warmup") + 1).equals("0");
+          throw new SuiteException(isWarmUp ? "no response yet" : "the measurement failed");
+        };
+    var request = new SuiteSession.Request(List.of("put"), 1, List.of("--warm"));
+    String javaHome = Store.quoted(System.getProperty("java.home"));
+    var store =
+        Store.keelson("KEELSON_JAVA_HOME=" + javaHome + " " + Store.quoted(LAUNCHER) + " server");
+    var log = new StringWriter();
+
+    try (var workspace = Workspace.under(directory)) {
+      var session = new SuiteSession(failing, workspace, new PrintWriter(log));
+      assertThatThrownBy(() -> session.run(request, store, 1, (_, _) -> {}))
+          .hasMessageContaining("the measurement failed");
+    }
+
+    assertThat(log.toString()).contains("warm-up failed: no response yet");
   }
 
   @Test
