@@ -101,6 +101,14 @@ public final class Failures {
         + (isFirstUse ? " (set --endpoints, or start a local test cluster with `keelson up`)" : "");
   }
 
+  /** Describes a call that may have been sent just before it was canceled. */
+  static String canceledAtDialTimeout(Program program) {
+    return program == Program.ETCDCTL
+        ? TOO_LATE
+        : "no member responded within --dial-timeout; if the command changes data, the change may"
+            + " have been applied: read the data to check";
+  }
+
   private static String likeEtcdctl(StatusCode code, String said) {
     if (said.startsWith(SERVER)) {
       return said;

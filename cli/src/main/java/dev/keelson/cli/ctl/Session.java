@@ -223,7 +223,7 @@ public final class Session implements AutoCloseable {
       try {
         return answer.get(settings.dialTimeout().toNanos(), TimeUnit.NANOSECONDS);
       } catch (TimeoutException e) {
-        requireReachable();
+        cancelIfUnreachable(answer);
         return answer.get();
       }
     } catch (ExecutionException e) {
@@ -234,6 +234,16 @@ public final class Session implements AutoCloseable {
     } catch (InterruptedException e) {
       throw CtlException.interrupted();
     }
+  }
+
+  /** Without the cancellation, the client could still connect, and send a write after the error. */
+  private void cancelIfUnreachable(CompletableFuture<?> response) throws CtlException {
+    if (connected().transport().unreachable().isEmpty() || !response.cancel(false)) {
+      return;
+    }
+    requireReachable();
+    // A member responded between the first check and the cancellation.
+    throw CtlException.failed(Failures.canceledAtDialTimeout(call.program()));
   }
 
   /** Fails if no member was ever reached. */

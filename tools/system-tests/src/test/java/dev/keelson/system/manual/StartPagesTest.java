@@ -123,7 +123,9 @@ class StartPagesTest {
     Page page = Page.read("docs/operate/standby-region.md");
     Terminal region = site.machine("10.0.0.4");
     TestProcess main = terminal.start("keelson server" + FLAGS_OF_M1);
-    terminal.awaitServing(main, "keelson put --endpoints=10.0.0.1:2379 before 1");
+    // A put that is repeated after a timeout could be applied twice, and change the revision below.
+    terminal.awaitServing(main, "curl -fsS http://10.0.0.1:2379/readyz");
+    terminal.run("keelson put --endpoints=10.0.0.1:2379 before 1");
     terminal.eventually(page.take("keelson member add"));
     List<Command> server = page.take("keelson server");
     TestProcess standby = region.start(server);
