@@ -156,15 +156,20 @@ final class SuiteRun {
     return arguments;
   }
 
-  /** A short warm-up can end before the first response. A real problem also fails the trial. */
-  private void runUnmeasured(List<String> arguments) throws SuiteException {
+  /**
+   * Returns whether the load succeeded. A short warm-up can end before the first response. A real
+   * problem also fails the trial.
+   */
+  private boolean runUnmeasured(List<String> arguments) throws SuiteException {
     try {
       generator.run(arguments);
+      return true;
     } catch (SuiteException e) {
       if (workspace.isClosed()) {
         throw e;
       }
       progress.say("warm-up failed: " + e.getMessage());
+      return false;
     }
   }
 
@@ -180,7 +185,9 @@ final class SuiteRun {
       workspace.run("renice -n \"$(nice)\" -p \"$@\" || :", ids.toList());
       long began = System.nanoTime();
       long before = compilers.stream().mapToLong(ThreadTimes::busyNanos).sum();
-      runUnmeasured(arguments(load, members, 0, WARMUP_STEP_SECONDS, round));
+      if (!runUnmeasured(arguments(load, members, 0, WARMUP_STEP_SECONDS, round))) {
+        continue; // without a load, the compilers of a cold JVM are idle too
+      }
       // The difference is negative if a compiler thread has exited.
       long busy = compilers.stream().mapToLong(ThreadTimes::busyNanos).sum() - before;
       if (busy >= 0
@@ -190,7 +197,7 @@ final class SuiteRun {
       }
     }
     notes.add(
-        "%s, %s, round %d: the JIT compilers were still busy after the warm-up."
+        "%s, %s, round %d: the warm-up failed, or the JIT compilers were still busy after it."
             .formatted(store.name(), load.title(), round));
   }
 

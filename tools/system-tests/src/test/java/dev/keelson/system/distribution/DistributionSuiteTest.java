@@ -76,7 +76,10 @@ class DistributionSuiteTest {
           .hasMessageContaining("the measurement failed");
     }
 
-    assertThat(log.toString()).contains("warm-up failed: no response yet");
+    // Without a load the JIT compilers are idle, which must not end the warm-up of 30 steps.
+    assertThat(log.toString().lines())
+        .filteredOn(line -> line.contains("warm-up failed: no response yet"))
+        .hasSizeGreaterThanOrEqualTo(30);
   }
 
   @Test
