@@ -11,6 +11,7 @@ import dev.keelson.bench.suite.Workspace;
 import dev.keelson.cli.KeelsonProcess;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.Members;
+import dev.keelson.member.testing.Program;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -76,10 +77,10 @@ class DistributionSuiteTest {
           .hasMessageContaining("the measurement failed");
     }
 
-    // Without a load the JIT compilers are idle, which must not end the warm-up of 30 steps.
+    // Without a load the JIT compilers are idle, which must not end a JVM's warm-up of 30 steps.
     assertThat(log.toString().lines())
         .filteredOn(line -> line.contains("warm-up failed: no response yet"))
-        .hasSizeGreaterThanOrEqualTo(30);
+        .hasSizeGreaterThanOrEqualTo(Program.Keelson.nativeProgram().isPresent() ? 1 : 30);
   }
 
   @Test
