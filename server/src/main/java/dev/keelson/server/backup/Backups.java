@@ -11,8 +11,10 @@ import dev.keelson.storage.mvcc.StoreContent;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -89,6 +91,8 @@ public final class Backups extends ReportingRound implements AutoCloseable {
 
   /** The streams of this cluster's timeline. */
   private final Set<String> ours = new HashSet<>();
+
+  private final Map<ChangesFile, Integer> readErrors = new HashMap<>();
 
   private long changesDueNanos;
 
@@ -286,8 +290,8 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   private boolean makeRoom(Throwable failure) {
     try {
       return FULL.matcher(failure.toString()).find()
-          && new Retention(place, rule, ours, health::progress)
-              .makeRoom(source.epochSeconds().getAsLong(), check::wasModified);
+          && new Retention(place, rule, ours, readErrors, health::progress)
+              .makeRoom(source.epochSeconds().getAsLong(), check);
     } catch (IOException | RuntimeException | LinkageError e) {
       log.warn("failed to delete expired backups place={} reason={}", place, e.toString());
       return false;
@@ -484,7 +488,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
       check.written(backup, lastFile);
       requests.complete(backup.name());
       log.info("backup written place={} file={}", place, backup.name());
-      new Retention(place, rule, ours, this::keepUp).apply(backup);
+      new Retention(place, rule, ours, readErrors, this::keepUp).apply(backup);
       var unused = backups(ours::contains);
     } catch (CancelledException e) {
       throw e;

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +30,15 @@ final class RestorabilityCheck {
   private static final long REREAD_BYTES_PER_SECOND = 256 << 10;
 
   /** Read errors count as damage after this many checks in a row. */
-  private static final int READ_ATTEMPTS = 3;
+  static final int READ_ATTEMPTS = 3;
 
   private final BackupPlace place;
   private final BackupSource source;
   private final Map<ChangesFile, Scanned> scans = new HashMap<>();
+
+  /** The full backups that this process has written and read back, as they were listed then. */
+  private final Set<Stored> readBack = new HashSet<>();
+
   private @Nullable Stored verified;
   private @Nullable BackupFile base;
 
@@ -65,9 +71,15 @@ final class RestorabilityCheck {
     return damaged;
   }
 
-  /** Whether this is the last full backup that was verified, and has changed since. */
+  /** Whether this process has written this full backup, and the file is unchanged. */
+  boolean isAsWritten(Stored file) {
+    return readBack.contains(file);
+  }
+
+  /** Whether this full backup has changed since this process wrote it or last verified it. */
   boolean wasModified(Stored file) {
-    return verified != null && verified.name().equals(file.name()) && !verified.equals(file);
+    return Stream.concat(readBack.stream(), Stream.ofNullable(verified))
+        .anyMatch(known -> known.name().equals(file.name()) && !known.equals(file));
   }
 
   /** The findings since the last check that passed. */
@@ -98,7 +110,14 @@ final class RestorabilityCheck {
     lastUnneeded = OptionalInt.of(before.number());
     damaged = false;
     checkedEpochSeconds = source.epochSeconds().getAsLong();
-    verified = find(backup).orElse(null);
+    var listed = place.list(BackupFile.PREFIX);
+    verified =
+        listed.stream().filter(file -> file.name().equals(backup.name())).findAny().orElse(null);
+    var names = listed.stream().map(Stored::name).collect(Collectors.toSet());
+    readBack.removeIf(file -> !names.contains(file.name()) || file.name().equals(backup.name()));
+    if (verified != null) {
+      readBack.add(verified);
+    }
     if (findingsInARow > 0) {
       postpone(); // until there are changes to check
     }
@@ -167,7 +186,7 @@ final class RestorabilityCheck {
         stream, needed(stream, backup, stored.written()), backup.revision(), progress);
   }
 
-  private Optional<Stored> find(BackupFile backup) throws IOException {
+  Optional<Stored> find(BackupFile backup) throws IOException {
     return place.list(backup.name()).stream()
         .filter(file -> file.name().equals(backup.name()))
         .findAny();

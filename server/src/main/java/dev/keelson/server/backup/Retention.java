@@ -11,10 +11,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,10 +23,15 @@ import org.slf4j.LoggerFactory;
  * not replace the backups of the real one.
  *
  * @param ours the streams of the timeline
+ * @param readErrors counts the consecutive read errors of change files across passes
  * @param progress runs after each deletion
  */
 record Retention(
-    BackupPlace place, ServerConfig.Backup rule, Set<String> ours, StoreAccess.Action progress) {
+    BackupPlace place,
+    ServerConfig.Backup rule,
+    Set<String> ours,
+    Map<ChangesFile, Integer> readErrors,
+    StoreAccess.Action progress) {
   private static final Logger log = LoggerFactory.getLogger(Retention.class);
 
   /**
@@ -55,34 +58,37 @@ record Retention(
   }
 
   /**
-   * Deletes the oldest expired backup from a full location, unless no newer one is intact.
+   * Deletes the oldest expired backup from a full location, if a newer one can replace it.
    *
    * @return whether there was one
    */
-  boolean makeRoom(long nowEpochSeconds, Predicate<Stored> wasModified) throws IOException {
+  boolean makeRoom(long nowEpochSeconds, RestorabilityCheck check) throws IOException {
     var backups = newestFirst();
     var expired = expired(backups, rule.keep(), nowEpochSeconds);
-    if (expired.isEmpty()) {
+    if (expired.isEmpty()
+        || !hasIntact(backups.subList(0, backups.indexOf(expired.getLast())), check)) {
       return false;
     }
-    var oldest = expired.getLast();
-    for (var newer : backups.subList(0, backups.indexOf(oldest))) {
-      if (isIntact(newer, wasModified)) {
-        delete(oldest.name(), "expired, and the location is full");
-        deleteChanges(Duration.ZERO);
-        return true;
-      }
-    }
-    return false;
+    delete(expired.getLast().name(), "expired, and the location is full");
+    deleteChanges(Duration.ZERO);
+    return true;
   }
 
-  /** A member has no key for an encrypted backup, which it checked when it wrote it. */
-  private boolean isIntact(BackupFile backup, Predicate<Stored> wasModified) throws IOException {
-    for (var file : place.list(backup.name())) {
-      if (file.name().equals(backup.name())) {
-        return backup.encrypted()
-            ? !wasModified.test(file)
-            : SnapshotCheck.ofDigest(place, file, unused -> progress.run()).isEmpty();
+  /**
+   * A member has no key for encrypted backups, and can check only those that it writes. It does not
+   * rely on a single other one, which may have been corrupted before a restart or failover.
+   */
+  private boolean hasIntact(List<BackupFile> backups, RestorabilityCheck check) throws IOException {
+    int unchecked = 0;
+    for (var backup : backups) {
+      var file = check.find(backup).orElse(null);
+      if (file == null) {
+        continue;
+      }
+      if (backup.encrypted()
+          ? check.isAsWritten(file) || (!check.wasModified(file) && ++unchecked > 1)
+          : SnapshotCheck.ofDigest(place, file, unused -> progress.run()).isEmpty()) {
+        return true;
       }
     }
     return false;
@@ -152,6 +158,7 @@ record Retention(
                 .getOrDefault(file, Instant.MIN)
                 .isAfter(now.orElseThrow().minus(minAge))) {
           delete(file.name(), "no backup needs these changes");
+          readErrors.remove(file);
         }
       }
     }
@@ -176,34 +183,35 @@ record Retention(
    * A writer's last file is needed if its first part reaches the revision of the backup. It can
    * hold later leases and users, or later changes. The files after it stay too, to leave no gap.
    *
-   * <p>A read error may be temporary. An unreadable file stays until another writer has two files
-   * between it and the backup, so that it cannot keep all later files forever.
+   * <p>A read error may be temporary. So that an unreadable file cannot keep all later files
+   * forever, it expires once the error has lasted for several passes, and another writer has two
+   * files between it and the backup.
    */
   private int countNeeded(List<ChangesFile> newestFirst, long revision) {
     var writers = new HashSet<Long>();
     int count = 0;
     for (int i = 0; i < newestFirst.size(); i++) {
       var file = newestFirst.get(i);
-      if (writers.add(file.writer())
-          && beginsAtOrAfter(file, revision).orElse(i < writers.size())) {
+      if (writers.add(file.writer()) && isNeeded(file, revision, i < writers.size())) {
         count = i + 1;
       }
     }
     return count;
   }
 
-  /** Returns empty if the file is unreadable. */
-  private Optional<Boolean> beginsAtOrAfter(ChangesFile file, long revision) {
+  private boolean isNeeded(ChangesFile file, long revision, boolean isNextToBackup) {
     try {
       var head = PartReader.firstHead(place, file);
-      return Optional.of(head.isPresent() && head.get().getRevision() >= revision);
+      readErrors.remove(file);
+      return head.isPresent() && head.get().getRevision() >= revision;
     } catch (IOException e) {
       log.warn(
           "failed to read an old change file place={} file={} reason={}",
           place,
           file.name(),
           e.toString());
-      return Optional.empty();
+      return readErrors.merge(file, 1, Integer::sum) < RestorabilityCheck.READ_ATTEMPTS
+          || isNextToBackup;
     }
   }
 

@@ -78,9 +78,9 @@ class RetentionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false,false", "true,false", "false,true", "true,true"})
+  @CsvSource({"0,false", "1,false", "2,false", "0,true", "1,true", "2,true"})
   void aBucketKeepsTheStartOfALargeTransactionThatFollowsTheOldestBackup(
-      boolean leadersOverlap, boolean readFails) throws IOException {
+      int filesOfFormerLeader, boolean readFails) throws IOException {
     var member = withBackupAheadOfTheChanges(true);
     Path earlier = directory.resolve(member.files("changes-").getLast());
     member.putAll(List.of("a", "b"), "x".repeat(1 << 20));
@@ -89,8 +89,8 @@ class RetentionTest {
       member.unreadableFile =
           member.files("changes-" + member.backups().stream() + "-3-").getLast();
     }
-    if (leadersOverlap) {
-      var ofFormerLeader = new ChangesFile(member.backups().stream(), 3, 3, 12);
+    for (int i = 0; i < filesOfFormerLeader; i++) {
+      var ofFormerLeader = new ChangesFile(member.backups().stream(), 3, 3 + i, 12);
       Files.copy(earlier, directory.resolve(ofFormerLeader.name()));
     }
 
@@ -199,24 +199,49 @@ class RetentionTest {
     assertThat(member.restorable().getFirst()).endsWith("-6");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aFullLocationKeepsItsLastIntactBackup(boolean encrypted, @TempDir Path keys)
-      throws IOException {
-    var key = encrypted ? AgeKey.generate(keys.resolve("key")).recipients() : Recipients.NONE;
+  private BackupMember withThreeBackups(Recipients key) {
     var location = new BackupLocation.Directory(directory);
     var member =
         new BackupMember(11, clock, new ServerConfig.Backup(location, HOUR, 1, 24 * HOUR, key));
     backUpHourly(member, 3);
-    var backups = member.files("keelson-");
-    Files.write(directory.resolve(backups.getLast()), new byte[4_096]);
-    limit(member, 0);
+    return member;
+  }
 
+  private static void runWhileFull(BackupMember member) {
+    limit(member, 0);
     for (int round = 0; round < 6; round++) {
       member.runAfter(48 * HOUR);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,false", "true,false", "false,true", "true,true"})
+  void aFullLocationKeepsItsLastIntactBackup(
+      boolean encrypted, boolean restarts, @TempDir Path keys) throws IOException {
+    var member =
+        withThreeBackups(
+            encrypted ? AgeKey.generate(keys.resolve("key")).recipients() : Recipients.NONE);
+    var backups = member.files("keelson-");
+    Files.write(directory.resolve(backups.getLast()), new byte[4_096]);
+    if (restarts) {
+      member.restart();
+      member.leadsInTerm = 2;
+    }
+
+    runWhileFull(member);
 
     assertThat(member.files("keelson-")).isEqualTo(backups.subList(1, 3));
+  }
+
+  @Test
+  void aFullLocationKeepsOneEncryptedBackupThatTheMemberHasChecked(@TempDir Path keys)
+      throws IOException {
+    var member = withThreeBackups(AgeKey.generate(keys.resolve("key")).recipients());
+    String newest = member.files("keelson-").getLast();
+
+    runWhileFull(member);
+
+    assertThat(member.files("keelson-")).containsExactly(newest);
   }
 
   @Test
