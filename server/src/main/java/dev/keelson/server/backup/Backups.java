@@ -289,8 +289,9 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   /** Returns whether the failure was a full location, and something could be deleted. */
   private boolean makeRoom(Throwable failure) {
     try {
+      // These passes can be a second apart, so their read errors do not add up.
       return FULL.matcher(failure.toString()).find()
-          && new Retention(place, rule, ours, readErrors, health::progress)
+          && new Retention(place, rule, ours, new HashMap<>(), health::progress)
               .makeRoom(source.epochSeconds().getAsLong(), check);
     } catch (IOException | RuntimeException | LinkageError e) {
       log.warn("failed to delete expired backups place={} reason={}", place, e.toString());

@@ -65,11 +65,20 @@ record Retention(
   boolean makeRoom(long nowEpochSeconds, RestorabilityCheck check) throws IOException {
     var backups = newestFirst();
     var expired = expired(backups, rule.keep(), nowEpochSeconds);
-    if (expired.isEmpty()
-        || !hasIntact(backups.subList(0, backups.indexOf(expired.getLast())), check)) {
+    if (expired.isEmpty()) {
       return false;
     }
-    delete(expired.getLast().name(), "expired, and the location is full");
+    var oldest = expired.getLast();
+    if (!hasIntact(backups.subList(0, backups.indexOf(oldest)), check)) {
+      log.warn(
+          "keeping an expired backup in a full location, because no newer one is known to be"
+              + " intact; add disk space, or check the newer ones with `keelson snapshot verify`"
+              + " place={} file={}",
+          place,
+          oldest.name());
+      return false;
+    }
+    delete(oldest.name(), "expired, and the location is full");
     deleteChanges(Duration.ZERO);
     return true;
   }

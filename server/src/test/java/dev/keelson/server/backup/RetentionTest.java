@@ -199,6 +199,29 @@ class RetentionTest {
     assertThat(member.restorable().getFirst()).endsWith("-6");
   }
 
+  /** The first attempts to free disk space follow each other within seconds. */
+  @Test
+  void aFullLocationDoesNotExpireAChangeFileThatIsBrieflyUnreadable() throws IOException {
+    var member = member(11, 1, 24 * HOUR);
+    backUpHourly(member, 1);
+    for (int term = 0; term < 4; term++) {
+      member.leadsInTerm++;
+      member.put("key", "value");
+      member.runAfter(1);
+    }
+    for (int hour = 0; hour < 4; hour++) {
+      member.runAfter(HOUR);
+    }
+    Path first = directory.resolve(member.files("changes-").getFirst());
+    member.unreadableFile = new ChangesFile(member.backups().stream(), 2, 0, 12).name();
+    Files.copy(first, directory.resolve(member.unreadableFile));
+
+    runWhileFull(member);
+
+    assertThat(member.files("keelson-")).hasSize(1);
+    assertThat(member.files("changes-")).contains(member.unreadableFile);
+  }
+
   private BackupMember withThreeBackups(Recipients key) {
     var location = new BackupLocation.Directory(directory);
     var member =
