@@ -461,7 +461,8 @@ public final class RocksEngine implements KvEngine {
                     - Long.parseLong(sums.getOrDefault("data_size", "0"));
             return stats().bytesOnDisk() - otherBytes() + Math.max(0, saved);
           } catch (RocksDBException e) {
-            throw failure("reading table properties", e);
+            // RocksDB hides the cause. Reads and the scrub report an unreadable table.
+            return stats().bytesOnDisk();
           }
         });
   }

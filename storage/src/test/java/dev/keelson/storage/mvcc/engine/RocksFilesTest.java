@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,31 @@ class RocksFilesTest {
       assertThatThrownBy(() -> engine.verify(file))
           .isInstanceOfSatisfying(
               EngineException.class, failure -> assertThat(failure.isDamage()).isTrue());
+    }
+  }
+
+  @Test
+  void sizeEstimateDoesNotFailOnAnUnreadableTable() throws IOException {
+    Path table;
+    try (var engine = filled()) {
+      // A start opens only the first few tables.
+      for (int i = 0; i < 6; i++) {
+        var batch = new EngineBatch();
+        for (var family : List.of(Family.META, Family.LEASES, Family.HISTORY, Family.CHANGES)) {
+          batch.put(family, key(i), new byte[200]);
+        }
+        engine.write(batch);
+        engine.flush();
+      }
+      var values = engine.db().getColumnFamilyMetaData(engine.handle(Family.CHANGES));
+      table =
+          directory.resolve(values.levels().getFirst().files().getLast().fileName().substring(1));
+    }
+
+    try (var engine = RocksEngine.open(directory, EngineConfig.small())) {
+      Files.write(table, new byte[(int) Files.size(table)]);
+
+      assertThat(engine.uncompressedBytes()).isPositive();
     }
   }
 
