@@ -1,6 +1,7 @@
 package dev.keelson.server;
 
 import dev.keelson.server.backup.Backups;
+import dev.keelson.server.bootstrap.CorruptionWatch;
 import dev.keelson.server.bootstrap.MemberStorage;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.maintenance.compaction.AutoCompactor;
@@ -11,7 +12,6 @@ import dev.keelson.server.maintenance.usage.SpaceScan;
 import dev.keelson.server.replication.ClusterVersionUpdater;
 import dev.keelson.server.replication.DowngradeNotice;
 import dev.keelson.server.replication.QuotaCountProposer;
-import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.support.CloseStack;
 import java.util.Optional;
@@ -40,7 +40,7 @@ final class BackgroundTasks {
       MemberEnvironment environment,
       MemberStorage storage,
       WritePath writePath,
-      MemberFailure readFailure,
+      CorruptionWatch corruption,
       CloseStack closeStack)
       throws StartException {
     this.config = config;
@@ -51,13 +51,18 @@ final class BackgroundTasks {
     this.writePath = writePath;
     this.closeStack = closeStack;
     this.reclaimer =
-        new SpaceReclaimer(store, machine.space(), writePath::trimWal, machine.clock());
+        new SpaceReclaimer(
+            store,
+            machine.space(),
+            writePath::trimWal,
+            () -> corruption.reason().isPresent(),
+            machine.clock());
     this.usage =
         new SpaceScan(
             store,
             writePath.space::reportedBytes,
             machine.clock(),
-            cause -> readFailure.memberFailed(SpaceScan.WORKER, cause));
+            cause -> corruption.memberFailed(SpaceScan.WORKER, cause));
     var pace = config.resources().scrub();
     this.scrub =
         new Scrub(
@@ -66,9 +71,9 @@ final class BackgroundTasks {
             new Scrub.Pace(pace.intervalNanos(), pace.bytesPerSecond()),
             machine.clock(),
             machine.random(),
-            cause -> readFailure.memberFailed(SCRUB, cause),
+            cause -> corruption.memberFailed(SCRUB, cause),
             environment.worker(SCRUB));
-    this.backups = MemberBackups.open(config, environment, storage, writePath.writes, readFailure);
+    this.backups = MemberBackups.open(config, environment, storage, writePath.writes, corruption);
   }
 
   void start(ClusterVersionUpdater.Support support) {

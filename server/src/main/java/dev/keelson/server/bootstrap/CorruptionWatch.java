@@ -59,6 +59,7 @@ public final class CorruptionWatch implements MemberFailure, AutoCloseable {
     if (found.get() != null || !keptCopies.isEmpty()) {
       startWorker();
     }
+    storage.whenCompactionFails(cause -> memberFailed("keelson-compact", cause));
   }
 
   @Override

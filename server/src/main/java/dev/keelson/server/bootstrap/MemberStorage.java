@@ -21,6 +21,8 @@ import dev.keelson.storage.wal.Wal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +38,7 @@ public final class MemberStorage implements AutoCloseable {
   private final LiveStore store;
   private final Wal wal;
   private final PeerIncarnations peerIncarnations;
+  private final CompletableFuture<Throwable> compactionFailure = new CompletableFuture<>();
   private boolean walTaken;
 
   /**
@@ -69,7 +72,7 @@ public final class MemberStorage implements AutoCloseable {
             MemberRegister.load(opened)
                 .orElseGet(() -> MemberWriter.begin(opened, initial.orElseThrow())),
             context.workers(),
-            cause -> context.events().memberFailed("keelson-compact", cause),
+            compactionFailure::complete,
             config.resources().backup().isEmpty());
     closeStack.add(store);
     this.wal =
@@ -85,6 +88,11 @@ public final class MemberStorage implements AutoCloseable {
     boolean restored = ServerIdentity.isRestored(identity.clusterId(), identity.incarnation());
     this.peerIncarnations =
         PeerIncarnations.open(disk, directory.home(), store.members()::table, restored);
+  }
+
+  /** Also reports an earlier failure, because a compaction resumes as soon as the store opens. */
+  void whenCompactionFails(Consumer<Throwable> handler) {
+    var unused = compactionFailure.thenAccept(handler);
   }
 
   public static EngineConfig engineConfig(ServerConfig config) {

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import dev.keelson.api.etcdserverpb.DefragmentRequest;
+import dev.keelson.api.etcdserverpb.HashKVRequest;
+import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.server.Machine;
 import dev.keelson.server.Scrape;
 import dev.keelson.server.StartException;
@@ -73,6 +76,56 @@ class CorruptMemberScenarioTest {
               .formatted(cluster.dataDir(leader));
       assertThat(Scrape.of(cluster.clientPort(leader)).value(kept)).isOne();
     }
+  }
+
+  @Test
+  void memberKeepsVotingWhenACompactionReadsACorruptBlock() throws Exception {
+    try (var cluster = newCluster().startAll()) {
+      int leader = cluster.awaitLeader();
+      int corrupt = corruptLastFollower(cluster, leader);
+      long revision = cluster.client(leader).put("k", "v");
+
+      cluster.client(leader).compact(revision);
+      assertCorruptMemberVotes(cluster, corrupt, leader);
+
+      cluster.stop(corrupt);
+      cluster.start(corrupt); // resumes the compaction
+      assertCorruptMemberVotes(cluster, corrupt, leader);
+    }
+  }
+
+  @Test
+  void corruptMemberRefusesDefragmentationAndKeepsVoting() throws Exception {
+    try (var cluster = newCluster().startAll()) {
+      int leader = cluster.awaitLeader();
+      int corrupt = corruptLastFollower(cluster, leader);
+      var maintenance = MaintenanceGrpc.newBlockingStub(cluster.client(corrupt).connection());
+      assertThatThrownBy(() -> maintenance.hashKV(HashKVRequest.getDefaultInstance()))
+          .hasMessageContaining("data is corrupt");
+
+      assertThatThrownBy(() -> maintenance.defragment(DefragmentRequest.getDefaultInstance()))
+          .hasMessageContaining("data is corrupt");
+
+      assertCorruptMemberVotes(cluster, corrupt, leader);
+    }
+  }
+
+  /** Stops one follower, and returns the other, whose vote the leader then needs. */
+  private static int corruptLastFollower(TestCluster cluster, int leader) {
+    int corrupt = (leader + 1) % 3;
+    fill(cluster, leader);
+    cluster.stop(3 - leader - corrupt);
+    await().atMost(PATIENCE).ignoreExceptions().until(() -> corruptValues(cluster.home(corrupt)));
+    return corrupt;
+  }
+
+  private static void assertCorruptMemberVotes(TestCluster cluster, int corrupt, int leader) {
+    await().atMost(PATIENCE).until(() -> Files.exists(cluster.home(corrupt).resolve("CORRUPT")));
+    await()
+        .atMost(PATIENCE)
+        .failFast("the corrupt member has stopped", () -> !cluster.server(corrupt).isRunning())
+        .during(Duration.ofSeconds(1))
+        .until(() -> cluster.client(leader).put("quorum", "with the corrupt member") > 0);
   }
 
   @Test

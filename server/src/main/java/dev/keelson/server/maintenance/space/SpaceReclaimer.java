@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ public final class SpaceReclaimer implements AutoCloseable {
   private final LiveStore live;
   private final DiskSpace disk;
   private final LongConsumer trimWal;
+  private final BooleanSupplier isCorrupt;
   private final Clock clock;
   private final BlockingQueue<Consumer<Result>> requests = new ArrayBlockingQueue<>(MAX_REQUESTS);
   private final Distribution rewrites = Distribution.ofSeconds(0.1, 2, 13);
@@ -64,8 +66,15 @@ public final class SpaceReclaimer implements AutoCloseable {
    * Creates a reclaimer, not started yet.
    *
    * @param trimWal is called on defragmentation with the index up to which the store is flushed
+   * @param isCorrupt whether the member is known to run on corrupt data
    */
-  public SpaceReclaimer(LiveStore live, DiskSpace disk, LongConsumer trimWal, Clock clock) {
+  public SpaceReclaimer(
+      LiveStore live,
+      DiskSpace disk,
+      LongConsumer trimWal,
+      BooleanSupplier isCorrupt,
+      Clock clock) {
+    this.isCorrupt = isCorrupt;
     this.trimWal = trimWal;
     this.live = live;
     this.disk = disk;
@@ -144,6 +153,12 @@ public final class SpaceReclaimer implements AutoCloseable {
 
     @Override
     public long run() {
+      if (isCorrupt.getAsBoolean()) {
+        // A merge that reads a corrupt block stops the member, whose vote the others may need.
+        requests.drainTo(waiting);
+        respond(new Result.Refused("cannot defragment: this member's data is corrupt"));
+        return CHECK_NANOS;
+      }
       try (var held = live.hold()) {
         var store = held.store();
         follow(store);
@@ -159,12 +174,15 @@ public final class SpaceReclaimer implements AutoCloseable {
             store.flush();
             trimWal.accept(store.flushedIndex());
           }
-          var result = rewrite(store);
-          waiting.forEach(request -> request.accept(result));
-          waiting.clear();
+          respond(rewrite(store));
         }
         return CHECK_NANOS;
       }
+    }
+
+    private void respond(Result result) {
+      waiting.forEach(request -> request.accept(result));
+      waiting.clear();
     }
 
     /** After a start or a snapshot from the leader, only the file sizes show what is left. */

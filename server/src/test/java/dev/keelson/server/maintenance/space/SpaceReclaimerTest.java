@@ -48,6 +48,7 @@ class SpaceReclaimerTest {
   private final Map<Integer, Bytes> model = new TreeMap<>();
   private final List<Result> results = new ArrayList<>();
   private long usableBytes = 1L << 40;
+  private boolean isCorrupt;
   private long index;
   private MvccStore store;
   private LiveStore live;
@@ -127,6 +128,24 @@ class SpaceReclaimerTest {
     assertThat(reclaimer.rewrites().counts()).containsOnlyOnce(1);
     assertThat(results).containsExactly(new Result.Done());
     assertThat(fileBytes()).isLessThan(MIB / 4);
+  }
+
+  @Test
+  void corruptStoreIsNotRewritten() {
+    fillAndDelete();
+    compact();
+    reclaimer.defragment(results::add);
+    worker.run(); // waits for the removal
+
+    isCorrupt = true;
+    reclaimer.defragment(results::add);
+    worker.run();
+    assertThat(results).hasSize(2).allMatch(result -> result instanceof Result.Refused);
+
+    remove();
+    clock.advance(MINUTE);
+    worker.run();
+    assertThat(reclaimer.rewrites().counts()).containsOnly(0);
   }
 
   @Test
@@ -314,7 +333,11 @@ class SpaceReclaimerTest {
     live = new LiveStore(store, members, _ -> new ManualWorker(), SpaceReclaimerTest::rethrow);
     reclaimer =
         new SpaceReclaimer(
-            live, () -> List.of(new DiskSpace.Volume(1L << 40, usableBytes)), _ -> {}, clock);
+            live,
+            () -> List.of(new DiskSpace.Volume(1L << 40, usableBytes)),
+            _ -> {},
+            () -> isCorrupt,
+            clock);
     worker = new ManualWorker();
     reclaimer.start(worker, SpaceReclaimerTest::rethrow);
     worker.run();
