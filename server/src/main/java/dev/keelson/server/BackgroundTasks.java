@@ -52,11 +52,7 @@ final class BackgroundTasks {
     this.closeStack = closeStack;
     this.reclaimer =
         new SpaceReclaimer(
-            store,
-            machine.space(),
-            writePath::trimWal,
-            () -> corruption.reason().isPresent(),
-            machine.clock());
+            store, machine.space(), writePath::trimWal, corruption::isCorrupt, machine.clock());
     this.usage =
         new SpaceScan(
             store,

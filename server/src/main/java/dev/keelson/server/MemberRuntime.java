@@ -169,7 +169,8 @@ public final class MemberRuntime implements AutoCloseable {
         store()::openView,
         () -> store().current().revision(),
         store().members()::table,
-        (revision, done) -> store().current().compactor().whenFinished(revision, done),
+        (revision, done, failed) ->
+            store().current().compactor().whenFinished(revision, done, failed),
         new LiveStoreInsight(store(), tasks.reclaimer),
         replica()::transferLeadership,
         space(),

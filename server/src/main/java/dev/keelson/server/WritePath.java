@@ -6,6 +6,7 @@ import dev.keelson.raft.Consensus;
 import dev.keelson.raft.RaftConfig;
 import dev.keelson.raft.RestoredState;
 import dev.keelson.raft.SnapshotDescriptor;
+import dev.keelson.server.bootstrap.CorruptionWatch;
 import dev.keelson.server.bootstrap.DivergenceReporter;
 import dev.keelson.server.bootstrap.MemberStorage;
 import dev.keelson.server.config.ServerConfig;
@@ -39,6 +40,8 @@ import dev.keelson.server.support.CloseStack;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +70,7 @@ final class WritePath {
   private final PendingProposals pending;
   private final long walDiskBytes;
   private final AtomicLong walTrimmedTo = new AtomicLong();
+  private volatile BooleanSupplier isCorrupt = () -> false;
   private MetricSources.@Nullable Stages stages;
 
   WritePath(
@@ -166,8 +170,9 @@ final class WritePath {
     var peers =
         new PeerDiskStatus(
             self, store.members()::table, transport, inbox::status, inbox::transferLeadership);
-    return new SpaceGuard(
-        self, rule, () -> store.current().storedBytes(), store.alarms()::raised, inbox, peers);
+    // A corrupt member may be unable to free compacted data. The others enforce the quota.
+    LongSupplier stored = () -> isCorrupt.getAsBoolean() ? 0 : store.current().storedBytes();
+    return new SpaceGuard(self, rule, stored, store.alarms()::raised, inbox, peers);
   }
 
   private LeaseLoop leaseLoop(ReplicaLimits limits) {
@@ -196,7 +201,8 @@ final class WritePath {
    *
    * @param replicaFailure handles the failures of the replica's thread
    */
-  void start(MemberFailure replicaFailure, MemberFailure readFailure) {
+  void start(MemberFailure replicaFailure, CorruptionWatch corruption) {
+    isCorrupt = corruption::isCorrupt;
     var events = environment.events();
     var flushLoop = flushLoop();
     closeStack.add(flushLoop);
@@ -242,7 +248,7 @@ final class WritePath {
             copy -> MemberRegister.load(copy).orElseThrow().configuration(),
             transport,
             inbox,
-            readFailure,
+            corruption,
             environment.worker("keelson-checkpoint"));
     closeStack.add(outgoing);
     var retention =

@@ -82,11 +82,16 @@ public final class CorruptionWatch implements MemberFailure, AutoCloseable {
     }
   }
 
+  /** Whether the member is known to run on corrupt data. */
+  public boolean isCorrupt() {
+    return found.get() != null;
+  }
+
   /** Present while the member runs on corrupt data. */
   public Optional<NotReadyReason> reason() {
-    return found.get() == null
-        ? Optional.empty()
-        : Optional.of(NotReadyReason.Code.CORRUPT.with(dataDir()));
+    return isCorrupt()
+        ? Optional.of(NotReadyReason.Code.CORRUPT.with(dataDir()))
+        : Optional.empty();
   }
 
   public Path dataDir() {

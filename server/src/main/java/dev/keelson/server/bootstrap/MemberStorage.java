@@ -21,8 +21,8 @@ import dev.keelson.storage.wal.Wal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,8 +38,11 @@ public final class MemberStorage implements AutoCloseable {
   private final LiveStore store;
   private final Wal wal;
   private final PeerIncarnations peerIncarnations;
-  private final CompletableFuture<Throwable> compactionFailure = new CompletableFuture<>();
   private boolean walTaken;
+
+  // Guarded by this.
+  private @Nullable Consumer<Throwable> compactionHandler;
+  private @Nullable Throwable compactionFailure;
 
   /**
    * Opens data that is locked and checked.
@@ -72,7 +75,7 @@ public final class MemberStorage implements AutoCloseable {
             MemberRegister.load(opened)
                 .orElseGet(() -> MemberWriter.begin(opened, initial.orElseThrow())),
             context.workers(),
-            compactionFailure::complete,
+            this::compactionFailed,
             config.resources().backup().isEmpty());
     closeStack.add(store);
     this.wal =
@@ -91,8 +94,18 @@ public final class MemberStorage implements AutoCloseable {
   }
 
   /** Also reports an earlier failure, because a compaction resumes as soon as the store opens. */
-  void whenCompactionFails(Consumer<Throwable> handler) {
-    var unused = compactionFailure.thenAccept(handler);
+  synchronized void whenCompactionFails(Consumer<Throwable> handler) {
+    compactionHandler = handler;
+    if (compactionFailure != null) {
+      handler.accept(compactionFailure);
+    }
+  }
+
+  private synchronized void compactionFailed(Throwable cause) {
+    compactionFailure = cause;
+    if (compactionHandler != null) {
+      compactionHandler.accept(cause);
+    }
   }
 
   public static EngineConfig engineConfig(ServerConfig config) {

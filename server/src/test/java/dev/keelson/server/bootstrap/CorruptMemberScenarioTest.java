@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -80,16 +81,21 @@ class CorruptMemberScenarioTest {
 
   @Test
   void memberKeepsVotingWhenACompactionReadsACorruptBlock() throws Exception {
-    try (var cluster = newCluster().startAll()) {
+    try (var cluster = newCluster("--quota-backend-bytes=2000000").startAll()) {
       int leader = cluster.awaitLeader();
       int corrupt = corruptLastFollower(cluster, leader);
-      long revision = cluster.client(leader).put("k", "v");
 
-      cluster.client(leader).compact(revision);
+      assertCompactionFails(cluster, corrupt);
       assertCorruptMemberVotes(cluster, corrupt, leader);
+
+      // Only the corrupt member exceeds the quota, which must not raise the cluster's alarm.
+      for (int i = 0; i < 25; i++) {
+        cluster.client(leader).compact(cluster.client(corrupt).put("k", "v".repeat(100_000)));
+      }
 
       cluster.stop(corrupt);
       cluster.start(corrupt); // resumes the compaction
+      assertCompactionFails(cluster, corrupt);
       assertCorruptMemberVotes(cluster, corrupt, leader);
     }
   }
@@ -119,6 +125,12 @@ class CorruptMemberScenarioTest {
     return corrupt;
   }
 
+  private static void assertCompactionFails(TestCluster cluster, int member) {
+    var client = cluster.client(member);
+    assertThatThrownBy(() -> client.compact(client.put("k", "v")))
+        .hasMessageContaining("physical compaction failed");
+  }
+
   private static void assertCorruptMemberVotes(TestCluster cluster, int corrupt, int leader) {
     await().atMost(PATIENCE).until(() -> Files.exists(cluster.home(corrupt).resolve("CORRUPT")));
     await()
@@ -142,13 +154,11 @@ class CorruptMemberScenarioTest {
     }
   }
 
-  private TestCluster newCluster() {
+  private TestCluster newCluster(String... moreFlags) {
+    var flags =
+        Stream.of("--snapshot-count=50", "--snapshot-catchup-entries=1", "--election-timeout=6000");
     return new TestCluster(
-        directory,
-        3,
-        "--snapshot-count=50",
-        "--snapshot-catchup-entries=1",
-        "--election-timeout=6000");
+        directory, 3, Stream.concat(flags, Stream.of(moreFlags)).toArray(String[]::new));
   }
 
   /** Returns the follower, after checking its blocks. */

@@ -34,6 +34,7 @@ public final class Compactor {
   private final byte[] scratch = new byte[32 << 10]; // holds a usual change
   private final List<Waiting> waiting = new ArrayList<>(); // guarded by itself, never held for long
   private Optional<Compactor> successor = Optional.empty(); // guarded by waiting
+  private boolean abandoned; // guarded by waiting
   private volatile Runnable wakeUp = () -> {};
   private volatile long scheduled;
   private volatile CompactionProgress progress;
@@ -44,7 +45,7 @@ public final class Compactor {
   private Optional<HashOutcome.Hashed> runningHash = Optional.empty();
   private @Nullable HistorySweep sweep;
 
-  private record Waiting(long revision, Runnable action) {}
+  private record Waiting(long revision, Runnable action, Runnable failed) {}
 
   Compactor(KvEngine engine, MvccConfig config, long scheduled, Runnable afterRemoval) {
     this.afterRemoval = afterRemoval;
@@ -121,17 +122,34 @@ public final class Compactor {
 
   /**
    * Runs the action once removal up to the revision is complete and durable (C4), perhaps at once.
+   *
+   * @param failed runs instead after {@link #abandon}
    */
-  public void whenFinished(long revision, Runnable action) {
+  public void whenFinished(long revision, Runnable action, Runnable failed) {
     Optional<Compactor> next;
+    boolean isFinished;
     synchronized (waiting) {
       next = successor;
-      if (next.isEmpty() && progress.finished() < revision) {
-        waiting.add(new Waiting(revision, action));
+      isFinished = progress.finished() >= revision;
+      if (next.isEmpty() && !isFinished && !abandoned) {
+        waiting.add(new Waiting(revision, action, failed));
         return;
       }
     }
-    next.ifPresentOrElse(compactor -> compactor.whenFinished(revision, action), action);
+    next.ifPresentOrElse(
+        compactor -> compactor.whenFinished(revision, action, failed),
+        isFinished ? action : failed);
+  }
+
+  /** Declares that a step has failed and none will follow, so that nothing waits for removal. */
+  public void abandon() {
+    List<Waiting> dropped;
+    synchronized (waiting) {
+      abandoned = true;
+      dropped = List.copyOf(waiting);
+      waiting.clear();
+    }
+    dropped.forEach(waiter -> waiter.failed.run());
   }
 
   /** Passes waiting actions to the compactor of the store that replaces this one. */
@@ -142,7 +160,7 @@ public final class Compactor {
       moved = List.copyOf(waiting);
       waiting.clear();
     }
-    moved.forEach(waiter -> next.whenFinished(waiter.revision, waiter.action));
+    moved.forEach(waiter -> next.whenFinished(waiter.revision, waiter.action, waiter.failed));
   }
 
   /**

@@ -295,13 +295,13 @@ class MvccStoreTest {
     put("a", "2");
     compact(3);
     var told = new ArrayList<Long>();
-    store.compactor().whenFinished(3, () -> told.add(store.flushedIndex()));
+    store.compactor().whenFinished(3, () -> told.add(store.flushedIndex()), told::clear);
     assertThat(told).isEmpty();
 
     removeAll();
 
     assertThat(told).containsExactly(3L);
-    store.compactor().whenFinished(3, () -> told.add(-1L));
+    store.compactor().whenFinished(3, () -> told.add(-1L), told::clear);
     assertThat(told).containsExactly(3L, -1L);
   }
 
@@ -313,7 +313,7 @@ class MvccStoreTest {
     compact(3);
     var old = store;
     var told = new ArrayList<String>();
-    old.compactor().whenFinished(3, () -> told.add("before"));
+    old.compactor().whenFinished(3, () -> told.add("before"), told::clear);
     // The store of a snapshot: at a later revision, with removals still to do.
     store = MvccStore.open(TestEngines.memory(new SimulatedDisk(2)), MvccConfig.defaults());
     index = 0;
@@ -322,12 +322,30 @@ class MvccStoreTest {
     compact(3);
 
     old.compactor().succeededBy(store.compactor());
-    old.compactor().whenFinished(3, () -> told.add("after"));
+    old.compactor().whenFinished(3, () -> told.add("after"), told::clear);
     while (old.compactor().step(10)) {}
     assertThat(told).isEmpty();
     removeAll();
 
     assertThat(told).containsExactly("before", "after");
+  }
+
+  @Test
+  void abandonedRemovalFailsPresentAndLaterWaiters() {
+    put("a", "1");
+    compact(2);
+    removeAll();
+    put("a", "2");
+    compact(3);
+    var results = new ArrayList<Boolean>();
+    var compactor = store.compactor();
+    compactor.whenFinished(3, () -> results.add(true), () -> results.add(false));
+
+    compactor.abandon();
+    compactor.whenFinished(3, () -> results.add(true), () -> results.add(false));
+    compactor.whenFinished(2, () -> results.add(true), () -> results.add(false));
+
+    assertThat(results).containsExactly(false, false, true);
   }
 
   @Test

@@ -19,6 +19,7 @@ import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.Access;
 import dev.keelson.server.api.call.Access.ReadGuard;
 import dev.keelson.server.api.call.Answer;
@@ -325,8 +326,17 @@ final class KvService {
         answer,
         result -> {
           if (request.getPhysical() && waitsForRemoval(result)) {
-            Consumer<ApplyResult> respond = call.callback(done -> answerCompaction(done, answer));
-            compaction.await(request.getRevision(), () -> respond.accept(result));
+            Consumer<Runnable> resume = call.callback(Runnable::run);
+            compaction.await(
+                request.getRevision(),
+                () -> resume.accept(() -> answerCompaction(result, answer)),
+                () ->
+                    resume.accept(
+                        () ->
+                            answer.fail(
+                                StatusCode.UNAVAILABLE,
+                                "etcdserver: physical compaction failed on this member; see its"
+                                    + " server log")));
           } else {
             answerCompaction(result, answer);
           }

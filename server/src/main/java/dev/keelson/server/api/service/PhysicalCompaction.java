@@ -8,6 +8,7 @@ public interface PhysicalCompaction {
    * earlier one, has given up, and has that on disk; at once if it has already (C4).
    *
    * @param done must not block; runs on any thread
+   * @param failed runs instead if this member can no longer remove anything
    */
-  void await(long revision, Runnable done);
+  void await(long revision, Runnable done, Runnable failed);
 }

@@ -5,9 +5,12 @@ import dev.keelson.machine.work.Worker;
 import dev.keelson.storage.mvcc.Compactor;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Removes the versions that a compaction has given up ("keelson-compact"). */
 final class CompactionRounds implements Round, AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(CompactionRounds.class);
   private static final long ASK_AGAIN_NANOS = 50_000_000;
 
   private final Compactor compactor;
@@ -59,6 +62,9 @@ final class CompactionRounds implements Round, AutoCloseable {
   @Override
   public void failed(Throwable cause) {
     failed.accept(cause);
+    log.warn(
+        "compaction failed, so this member frees no more compacted data: {}", cause.toString());
+    compactor.abandon();
   }
 
   /** Waits for the write that is under way. The next start resumes the rest. */

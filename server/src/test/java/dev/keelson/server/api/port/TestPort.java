@@ -235,7 +235,7 @@ public final class TestPort implements AutoCloseable {
         () -> views.get(),
         store::revision,
         () -> table,
-        (revision, done) -> compactions.add(done),
+        (revision, done, failed) -> compactions.add(done),
         insight,
         transfers::add,
         quota,

@@ -35,7 +35,8 @@ public final class EngineException extends RuntimeException {
 
   /** Whether the disk failed to read a file. RocksDB reports that only in its message. */
   public boolean isReadError() {
-    return String.valueOf(getMessage()).matches("(?s).*While (pread|reading) .*");
+    return String.valueOf(getMessage())
+        .matches("(?s).*(While (pread|reading) |for random read.*Input/output error).*");
   }
 
   /** Whether files are missing or damaged: another start would not help. */

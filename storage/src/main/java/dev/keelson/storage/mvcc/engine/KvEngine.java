@@ -71,7 +71,7 @@ public interface KvEngine extends EngineReader, AutoCloseable {
 
   /**
    * The size that the files with versions of keys would have without compression. May read a block
-   * of each file, and returns the size on disk if that fails.
+   * of each file, and returns 0 if that fails.
    */
   default long uncompressedBytes() {
     return stats().bytesOnDisk();

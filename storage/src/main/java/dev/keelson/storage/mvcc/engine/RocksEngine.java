@@ -462,7 +462,7 @@ public final class RocksEngine implements KvEngine {
             return stats().bytesOnDisk() - otherBytes() + Math.max(0, saved);
           } catch (RocksDBException e) {
             // RocksDB hides the cause. Reads and the scrub report an unreadable table.
-            return stats().bytesOnDisk();
+            return 0L;
           }
         });
   }

@@ -76,8 +76,16 @@ class RocksFilesTest {
     try (var engine = RocksEngine.open(directory, EngineConfig.small())) {
       Files.write(table, new byte[(int) Files.size(table)]);
 
-      assertThat(engine.uncompressedBytes()).isPositive();
+      assertThat(engine.uncompressedBytes()).isZero();
     }
+  }
+
+  @Test
+  void failedOpenIsAReadErrorOnlyIfTheDiskHasFailed() {
+    String open = "While open a file for random read: 000016.sst: ";
+
+    assertThat(new EngineException(open + "Input/output error").isReadError()).isTrue();
+    assertThat(new EngineException(open + "Too many open files").isReadError()).isFalse();
   }
 
   @Test
