@@ -18,7 +18,7 @@
     <dependency>
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-client</artifactId>
-      <version>0.3.0</version>
+      <version>0.4.0-SNAPSHOT</version>
     </dependency>
   </dependencies>
 </project>

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Compares the built jars of all libraries in keelson-bom with every release, using japicmp. Fails if
-# a program that was written against a release would no longer link or compile.
+# Compares the built jars of all libraries in keelson-bom with the newest release, using japicmp. Fails
+# if a program that was written against that release would no longer link or compile.
 #
-#   tools/system-tests/scripts/api-compatibility.sh
+#   tools/system-tests/scripts/api-compatibility.sh [--all]
+#
+#   --all  also compares them with the earlier releases
 #
 # Needs the jars and the distribution of "mvn package". Exit codes: 0 compatible, 1 otherwise.
 set -euo pipefail
@@ -12,6 +14,11 @@ fail() {
   exit 1
 }
 
+case $* in
+  '') lines=1 ;;
+  --all) lines=+1 ;;
+  *) fail 'usage: api-compatibility.sh [--all]' ;;
+esac
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 # shellcheck source=tools/build/machine.sh
 . tools/build/machine.sh
@@ -75,6 +82,6 @@ while read -r release _; do
     printf 'FAILED   libraries are incompatible with %s\n%s\n' "$release" "$report"
     status=1
   fi
-done < <(grep -v '^#' tools/system-tests/released/releases.txt)
+done < <(grep -v '^#' tools/system-tests/released/releases.txt | tail -n "$lines")
 check_detection "${class_path#*:}"
 exit "$status"

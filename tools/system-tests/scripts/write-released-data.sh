@@ -206,6 +206,8 @@ write_backups() {
   log_in
   await 'the full backup' has_full_backup "$1"
   set_quota '{pattern: "/shared/", writes_per_second: 1000, warn_only: true}'
+  # Backup format 4 saves differences once the users and roles exceed 2 KiB.
+  add_user large "/$(printf '%02500d' 0)"
   write_round 3
   put /last middle
   record "$1-earlier"

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import dev.keelson.api.backup.PartContent;
+import dev.keelson.api.backup.StateChange;
 import dev.keelson.storage.mvcc.engine.EngineConfig;
 import dev.keelson.storage.mvcc.engine.Family;
 import dev.keelson.storage.mvcc.engine.RocksEngine;
@@ -14,6 +16,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,6 +72,7 @@ class ReleasedFormatsTest {
     String name = "state-format-" + format;
     Path data = unpack(name);
     assertThat(stateFormat(data)).isEqualTo(format);
+    assertThat(Files.exists(data.resolve("member/wal/SYNCED"))).isEqualTo(isAfter020());
 
     try (var member = new ModelMember(data).start()) {
       assertRespondsAsRecorded(member, name);
@@ -99,6 +103,42 @@ class ReleasedFormatsTest {
     var revision = first.getAsJsonObject("response").getAsJsonObject("header").get("revision");
 
     assertRestores(name, record, "--revision=" + revision.getAsString());
+  }
+
+  /** Without these, the restores would not test backup format 4. */
+  @Test
+  void changeFilesOfLaterReleasesHoldDeltas() throws IOException {
+    var parts = new ArrayList<PartContent>();
+    try (var files = Files.walk(unpack("backups"))) {
+      for (Path file : files.filter(path -> path.toString().contains("/changes-")).toList()) {
+        parts.addAll(contentOfParts(file));
+      }
+    }
+
+    assertThat(parts).isNotEmpty();
+    assertThat(parts.stream().anyMatch(PartContent::hasStateDelta)).isEqualTo(isAfter020());
+    assertThat(
+            parts.stream()
+                .flatMap(part -> part.getStateChanges().getChangesList().stream())
+                .anyMatch(StateChange::hasAuthDelta))
+        .isEqualTo(isAfter020());
+  }
+
+  /** A part has a header of six integers, of which the third and fourth are its two lengths. */
+  private static List<PartContent> contentOfParts(Path file) throws IOException {
+    var bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+    var parts = new ArrayList<PartContent>();
+    for (int at = 0; at < bytes.limit(); ) {
+      int start = at + 24 + bytes.getInt(at + 8);
+      int length = bytes.getInt(at + 12);
+      parts.add(PartContent.parseFrom(bytes.slice(start, length)));
+      at = start + length;
+    }
+    return parts;
+  }
+
+  private boolean isAfter020() {
+    return release.isAfter(Release.of("0526de03"));
   }
 
   @Test

@@ -25,6 +25,7 @@ class VersionTest {
                   "appVersion: ",
                   "alias: etcd, version: ",
                   "keelson, tag: ",
+                  "oci\\.tar:",
                   "keelson[-_:]")
               + ")\\d+\\.\\d+\\.\\d+(?:-SNAPSHOT)?");
 

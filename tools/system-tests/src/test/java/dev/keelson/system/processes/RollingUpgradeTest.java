@@ -98,7 +98,7 @@ class RollingUpgradeTest {
           for (Program reader : List.of(released, Programs.underTest())) {
             assertThat(verify(reader, scratch))
                 .contains("revisions 1 to " + revision + " can be restored")
-                .doesNotContain("histories");
+                .doesNotContain("needs --timeline");
           }
         },
         Stream.concat(Stream.of(PATIENT), Stream.of("--backup-dir=" + backups))

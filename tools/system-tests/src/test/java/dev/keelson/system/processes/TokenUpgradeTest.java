@@ -24,7 +24,8 @@ class TokenUpgradeTest {
   @Test
   @Tag("AU29")
   void tokensLoseTheirIndexOnlyWhileAllMembersAcceptThat() {
-    var released = ReleasedProgram.of(Release.all().getLast());
+    // 0.2.0 is the last release that needs the index.
+    var released = ReleasedProgram.of(Release.of("0526de03"));
     Clusters.with(
         released,
         3,

@@ -21,6 +21,14 @@ public record Release(String commit, String clusterVersion, int featureLevel) {
     }
   }
 
+  public static Release of(String commit) {
+    return all().stream().filter(release -> release.commit.equals(commit)).findAny().orElseThrow();
+  }
+
+  public boolean isAfter(Release other) {
+    return all().indexOf(this) > all().indexOf(other);
+  }
+
   public boolean isNewest() {
     var all = all();
     return equals(all.get(all.size() - 1));
