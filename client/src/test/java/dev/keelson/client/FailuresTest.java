@@ -33,6 +33,7 @@ class FailuresTest {
           EtcdError.CORRUPT,
           EtcdError.CANCELED,
           EtcdError.DEADLINE_EXCEEDED,
+          EtcdError.MEMBER_CORRUPT,
           EtcdError.INTERNAL_ERROR);
 
   private static Status status(EtcdError error) {

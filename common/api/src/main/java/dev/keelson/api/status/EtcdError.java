@@ -132,6 +132,9 @@ public enum EtcdError {
   DEADLINE_EXCEEDED(StatusCode.DEADLINE_EXCEEDED, "context deadline exceeded"),
   RANGE_STREAM_SORT(StatusCode.UNIMPLEMENTED, "RangeStream does not support custom sort orders"),
   RANGE_STREAM_FILTER(StatusCode.UNIMPLEMENTED, "RangeStream does not support revision filters"),
+  /** Keelson extension: a call has read a corrupt file. Most unary calls send it as UNAVAILABLE. */
+  MEMBER_CORRUPT(
+      StatusCode.INTERNAL, "etcdserver: this member's data is corrupt; use another member"),
   INTERNAL_ERROR(StatusCode.INTERNAL, "etcdserver: internal error");
 
   private final StatusCode code;

@@ -330,7 +330,7 @@ final class UnaryCall<Q, R> extends ScopedCall<Q, R> implements CallContext, Ans
       return Status.OK;
     } catch (RuntimeException e) {
       pipeline.failed(e);
-      return Status.INTERNAL.withDescription(EtcdError.INTERNAL_ERROR.message());
+      return Status.INTERNAL.withDescription(Damage.errorOf(e).message());
     }
   }
 
@@ -362,7 +362,7 @@ final class UnaryCall<Q, R> extends ScopedCall<Q, R> implements CallContext, Ans
   void failUnexpectedly(RuntimeException cause) {
     pipeline.failed(cause);
     if (Damage.isRepairable(cause)) {
-      fail(StatusCode.UNAVAILABLE, "etcdserver: this member's data is corrupt; use another member");
+      fail(StatusCode.UNAVAILABLE, EtcdError.MEMBER_CORRUPT.message());
     } else {
       fail(EtcdError.INTERNAL_ERROR);
     }

@@ -111,7 +111,7 @@ public final class HealthReads {
       if (Damage.isShownBy(e)) {
         failure.memberFailed(Thread.currentThread().getName(), e);
       }
-      return Optional.of(EtcdError.INTERNAL_ERROR.message());
+      return Optional.of(Damage.errorOf(e).message());
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.keelson.server.replication.replica;
 
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.raft.InvariantViolation;
 import dev.keelson.storage.mvcc.engine.EngineException;
@@ -24,6 +25,11 @@ public final class Damage {
       }
     }
     return false;
+  }
+
+  /** The error for a call that has failed unexpectedly. */
+  public static EtcdError errorOf(Throwable failure) {
+    return isRepairable(failure) ? EtcdError.MEMBER_CORRUPT : EtcdError.INTERNAL_ERROR;
   }
 
   public static boolean isShownBy(Throwable cause) {

@@ -28,6 +28,7 @@ public final class ManualCall<Q, R> extends ServerCall<InputStream, R> implement
   public final List<Throwable> failures = new ArrayList<>();
   public final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   public Status status = OPEN;
+  Runnable beforeSend = () -> {};
   private final MethodDescriptor<Q, R> method;
   private final Supplier<ReadView> views;
   private final ServiceBinder binder;
@@ -127,6 +128,7 @@ public final class ManualCall<Q, R> extends ServerCall<InputStream, R> implement
 
   @Override
   public void sendMessage(R message) {
+    beforeSend.run();
     sent.add(message);
   }
 

@@ -453,7 +453,7 @@ public class KvServiceTest {
   @Test
   @Tag("DV-hash")
   void aReadThatFindsDamageEndsTheMember() {
-    port.store.damage();
+    port.store.damage(new EngineException("read failed"));
 
     assertError(EtcdError.INTERNAL_ERROR, () -> kv.range(get("a").setSerializable(true).build()));
     assertError(

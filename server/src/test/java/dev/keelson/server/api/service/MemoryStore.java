@@ -13,7 +13,6 @@ import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.StoreContent;
 import dev.keelson.storage.mvcc.StoredLease;
 import dev.keelson.storage.mvcc.engine.EngineException;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,7 +29,7 @@ public final class MemoryStore {
   private final TreeMap<Long, SortedMap<Bytes, KeyValue>> byRevision = new TreeMap<>();
   private final AtomicInteger openViews = new AtomicInteger();
   private final AtomicInteger viewsOpened = new AtomicInteger();
-  private volatile boolean damaged;
+  private volatile Optional<EngineException> damage = Optional.empty();
   private long revision = 1;
   private long compactRevision = -1;
 
@@ -39,8 +38,8 @@ public final class MemoryStore {
   }
 
   /** From now on reads find that the engine cannot be read. */
-  void damage() {
-    damaged = true;
+  void damage(EngineException failure) {
+    damage = Optional.of(failure);
   }
 
   public synchronized ReadView openView() {
@@ -186,8 +185,8 @@ public final class MemoryStore {
 
     @Override
     public RangeOutcome range(RangeQuery query, ReadMemory memory) {
-      if (damaged) {
-        throw new EngineException("read failed: block checksum mismatch", new IOException());
+      if (damage.isPresent()) {
+        throw damage.get();
       }
       long at = query.revision() <= 0 ? revision : query.revision();
       if (at > revision) {

@@ -28,6 +28,7 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Role;
 import dev.keelson.server.api.port.TestPort;
 import dev.keelson.storage.mvcc.HashOutcome;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -169,6 +170,13 @@ class OtherServicesTest {
     maintenance.alarm(activate.toBuilder().setAlarm(AlarmType.CORRUPT).build());
     assertThat(health("/readyz")).contains("[-]data_corruption failed");
     assertThat(health("/health")).contains("ALARM CORRUPT");
+  }
+
+  @Test
+  void healthCheckThatReadsCorruptDataNamesTheCause() throws Exception {
+    port.store.damage(EngineException.damaged("block checksum mismatch"));
+
+    assertThat(health("/health?serializable=true")).contains("data is corrupt; use another member");
   }
 
   private String health(String path) throws Exception {
