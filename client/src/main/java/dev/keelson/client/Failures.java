@@ -19,7 +19,9 @@ final class Failures {
           TOO_LARGE,
           "request headers exceed the limit",
           "not enough disk space to defragment",
-          "too many defragmentation requests");
+          "too many defragmentation requests",
+          "cannot defragment",
+          "the member is stopping");
 
   private static final int MAX_CAUSES = 16;
 

@@ -34,6 +34,7 @@ class FailuresTest {
           EtcdError.CANCELED,
           EtcdError.DEADLINE_EXCEEDED,
           EtcdError.MEMBER_CORRUPT,
+          EtcdError.PHYSICAL_COMPACTION_FAILED,
           EtcdError.INTERNAL_ERROR);
 
   private static Status status(EtcdError error) {
@@ -126,6 +127,8 @@ class FailuresTest {
           UNAVAILABLE | etcdserver: not capable
           RESOURCE_EXHAUSTED | request headers exceed the limit of 65536 bytes
           RESOURCE_EXHAUSTED | not enough disk space to defragment: 1 MiB are free
+          RESOURCE_EXHAUSTED | cannot defragment: this member's data is corrupt
+          RESOURCE_EXHAUSTED | the member is stopping
           """)
   void refusalIsDefiniteWhateverItsCode(Status.Code code, String message) {
     assertThat(Failures.of(code.toStatus().withDescription(message), CallKind.WRITE, true))

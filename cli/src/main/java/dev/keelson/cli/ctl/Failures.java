@@ -28,6 +28,9 @@ public final class Failures {
     if (said.equals(EtcdError.NO_LEADER.message())) {
       return said + ": a majority of the members is unavailable";
     }
+    if (said.equals(EtcdError.PHYSICAL_COMPACTION_FAILED.message())) {
+      return said + ". The compaction has taken effect in the cluster";
+    }
     String line =
         failure instanceof IndefiniteException
                 && !isRefusedByAlarm(failure)

@@ -135,6 +135,10 @@ public enum EtcdError {
   /** Keelson extension: a call has read a corrupt file. Most unary calls send it as UNAVAILABLE. */
   MEMBER_CORRUPT(
       StatusCode.INTERNAL, "etcdserver: this member's data is corrupt; use another member"),
+  /** Keelson extension: the compaction is committed, but this member cannot remove the data. */
+  PHYSICAL_COMPACTION_FAILED(
+      StatusCode.UNAVAILABLE,
+      "etcdserver: physical compaction failed on this member; see its server log"),
   INTERNAL_ERROR(StatusCode.INTERNAL, "etcdserver: internal error");
 
   private final StatusCode code;

@@ -19,7 +19,6 @@ import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.status.EtcdError;
-import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.Access;
 import dev.keelson.server.api.call.Access.ReadGuard;
 import dev.keelson.server.api.call.Answer;
@@ -330,13 +329,7 @@ final class KvService {
             compaction.await(
                 request.getRevision(),
                 () -> resume.accept(() -> answerCompaction(result, answer)),
-                () ->
-                    resume.accept(
-                        () ->
-                            answer.fail(
-                                StatusCode.UNAVAILABLE,
-                                "etcdserver: physical compaction failed on this member; see its"
-                                    + " server log")));
+                () -> resume.accept(() -> answer.fail(EtcdError.PHYSICAL_COMPACTION_FAILED)));
           } else {
             answerCompaction(result, answer);
           }

@@ -156,7 +156,9 @@ public final class SpaceReclaimer implements AutoCloseable {
       if (isCorrupt.getAsBoolean()) {
         // A merge that reads a corrupt block stops the member, whose vote the others may need.
         requests.drainTo(waiting);
-        respond(new Result.Refused("cannot defragment: this member's data is corrupt"));
+        respond(
+            new Result.Refused(
+                "cannot defragment: this member's data is corrupt; wait for its repair"));
         return CHECK_NANOS;
       }
       try (var held = live.hold()) {
