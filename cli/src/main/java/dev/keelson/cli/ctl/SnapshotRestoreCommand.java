@@ -119,7 +119,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     String from = arguments.onlyWord("snapshot restore requires exactly one argument");
-    var bump = bump(arguments);
+    var bump = bump(arguments, session.call());
     var request =
         new SavedStore.Request(
             wanted(arguments), timeline(arguments), arguments.isOn(ALLOW_STALE_STATE.name()));
@@ -251,17 +251,19 @@ final class SnapshotRestoreCommand implements LocalCommand {
     }
   }
 
-  private static RevisionBump bump(Arguments arguments) throws CtlException {
+  private static RevisionBump bump(Arguments arguments, Invocation call) throws CtlException {
     long bump = arguments.number(BUMP_REVISION.name());
     boolean compacted = arguments.isOn(MARK_COMPACTED.name());
     if (bump < 0) {
       throw CtlException.badArgs("--bump-revision must not be negative");
     }
     if (bump > 0 != compacted) {
+      // etcdutl's message names a flag that does not exist.
+      String flag = call.isEtcds() ? "revision-bump" : BUMP_REVISION.name();
       throw CtlException.badArgs(
           compacted
               ? "--mark-compacted disallowed if --bump-revision is 0"
-              : "--mark-compacted required if --revision-bump > 0");
+              : "--mark-compacted required if --" + flag + " > 0");
     }
     long issued = arguments.number(ABOVE_REVISION.name());
     if (issued < 0 || (issued > 0 && bump == 0)) {

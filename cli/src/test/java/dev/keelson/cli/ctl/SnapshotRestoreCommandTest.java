@@ -86,6 +86,8 @@ class SnapshotRestoreCommandTest {
         .isEqualTo(new Run(128, "Error: snapshot restore requires exactly one argument\n"));
     assertThat(run("snapshot", "restore", file, "--bump-revision=1000"))
         .isEqualTo(new Run(128, "Error: --mark-compacted required if --revision-bump > 0\n"));
+    assertThat(Run.of(List.of("snapshot", "restore", file, "--bump-revision=1000"), "", Map.of()))
+        .isEqualTo(new Run(128, "Error: --mark-compacted required if --bump-revision > 0\n"));
     assertThat(run("snapshot", "restore", file, "--mark-compacted").exitCode()).isEqualTo(128);
   }
 
