@@ -239,21 +239,23 @@ class ReleasedBackupsTest {
       }
     }
 
-    assertRefused("holds 2 different histories; select one with --timeline=ID");
+    assertRefused("holds 2 different timelines; select one with --timeline=ID");
     assertRefused("\n  075014dd: revisions 1 to 14, ", "--revision=2");
     assertRefused("\n  429a40a6: revisions 1 to 2, ", "--history=unknown");
     assertThat(snapshot("restore", location, "--history=075014dd").said())
         .startsWith("restored revision 14 ");
     assertThat(snapshot("restore", location, "--timeline=429a40a6").said())
         .startsWith("restored revision 2 ");
-    assertThat(snapshot("status", location, "-w=table").said()).contains("HISTORY", "429a40a6");
+    assertThat(snapshot("status", location, "-w=table").said()).contains("TIMELINE", "429a40a6");
+    assertThat(snapshot("verify", location).said())
+        .contains("timeline 429a40a6: revisions 1 to 2 ", "there are different timelines");
   }
 
   @Test
   void theFoldersOfTheReleasedChartAreTimelinesOfTheLocation() throws IOException {
     Files.move(folder.resolve("compacted"), location.resolve("restore-1"));
 
-    assertRefused("holds 2 different histories");
+    assertRefused("holds 2 different timelines");
     assertThat(snapshot("status", location).said())
         .contains("Timelines:", "  075014dd: revisions 1 to 14, ", "in restore-1)");
     assertThat(snapshot("restore", location, "--timeline=075014dd").said())

@@ -123,7 +123,7 @@ public final class Coverage {
     }
     if (histories.size() > 1) {
       String ids = String.join(", ", histories.stream().map(History::id).toList());
-      String several = "there are different histories: a restore needs --timeline with one of ";
+      String several = "there are different timelines: a restore needs --timeline with one of ";
       problems.add(new Problem("", several + ids, true));
     }
   }

@@ -147,7 +147,7 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
     }
     throw choose(
         id.map(unknown -> "has no timeline " + unknown)
-            .orElse("holds " + all.size() + " different histories"));
+            .orElse("holds " + all.size() + " different timelines"));
   }
 
   /** A refusal that lists the timelines. */

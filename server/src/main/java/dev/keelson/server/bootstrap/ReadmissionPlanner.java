@@ -48,7 +48,7 @@ record ReadmissionPlanner(StartupFacts facts, MemberData member) {
   }
 
   static String twoHistories(String name, long revision) {
-    return "member %s has data up to revision %d from another history than that of its peers"
+    return "member %s has data up to revision %d from another timeline than that of its peers"
         .formatted(name, revision);
   }
 

@@ -68,8 +68,8 @@ final class RejectionCheck {
     rejectionsWithoutLeader = 0;
     if (outsiders.add(peer)) {
       log.error(
-          "ignoring the member at {}, which has another history under the same cluster ID, as after"
-              + " a restore or a forced recovery. This member is part of a quorum, and keeps"
+          "ignoring the member at {}, which has another timeline under the same cluster ID, as"
+              + " after a restore or a forced recovery. This member is part of a quorum, and keeps"
               + " serving. Stop the side that clients must not use, and keep its data",
           String.join(",", urls));
     }

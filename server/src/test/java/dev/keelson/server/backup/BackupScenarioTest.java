@@ -128,7 +128,7 @@ class BackupScenarioTest {
         .anyMatch(line -> line.contains("restored from revision 2"))
         .anyMatch(line -> line.contains("by a disk copy after revision 2"));
     assertThatThrownBy(() -> SavedStore.open(place, new Wanted.Newest(), place))
-        .hasMessageContaining("holds 3 different histories");
+        .hasMessageContaining("holds 3 different timelines");
 
     // The state at the time of the drill may have been that of its deleted parent.
     var root =
@@ -147,7 +147,7 @@ class BackupScenarioTest {
     for (var timeline : timelines.all()) {
       var begin = new Wanted.AtTime(timeline.begin().time());
       assertThatThrownBy(() -> SavedStore.open(place, begin, place))
-          .hasMessageContaining("holds 2 different histories");
+          .hasMessageContaining("holds 2 different timelines");
     }
   }
 

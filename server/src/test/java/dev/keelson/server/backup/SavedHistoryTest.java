@@ -74,7 +74,7 @@ class SavedHistoryTest {
 
     assertThat(Coverage.of(place()).histories()).as(how).hasSize(2);
     assertThatThrownBy(() -> open(new Wanted.Newest()))
-        .hasMessageContaining("holds 2 different histories; select one with --timeline=ID");
+        .hasMessageContaining("holds 2 different timelines; select one with --timeline=ID");
   }
 
   @Test

@@ -322,7 +322,7 @@ final class StartupDecisions {
               "excluded CONFLICT, alone",
               NEW,
               SILENT,
-              "One side started empty and accepted writes, so this data is from another history"
+              "One side started empty and accepted writes, so this data is from another timeline"
                   + " (`compare the data directories`)",
               "Mount the missing volumes. If this directory is the wrong one, "
                   + REPLACE

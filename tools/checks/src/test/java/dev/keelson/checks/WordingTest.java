@@ -23,6 +23,7 @@ class WordingTest {
       Pattern.compile(
           "(?i)(?<![\\w-])(?:mend(?:s|ed|ing)?|anew|for good(?! (?:reason|performance|results))"
               + "|under way|by (?:itself|themselves)|(?:go|goes|went) on(?=[.,;:]| with\\b)"
+              + "|(?:another|different) histor(?:y|ies)"
               + "|patience|two fifths|a twentieth)(?![\\w-])");
 
   /** Comments and characters are matched so that a quote inside them does not start a string. */

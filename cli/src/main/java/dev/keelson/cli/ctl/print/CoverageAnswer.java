@@ -40,7 +40,7 @@ public record CoverageAnswer(List<Coverage.History> histories) implements Answer
   @Override
   public Table table() {
     return new Table(
-        withHistory(HEADS, "HISTORY"),
+        withHistory(HEADS, "TIMELINE"),
         rows().stream().map(row -> withHistory(row.cells(), row.history)).toList());
   }
 

@@ -20,7 +20,7 @@ public record VerifyAnswer(
     for (var history : histories) {
       for (var span : history.spans().reversed()) {
         out.line(
-            "history %s: revisions %d to %d can be restored (%s to %s)"
+            "timeline %s: revisions %d to %d can be restored (%s to %s)"
                 .formatted(
                     history.id(),
                     span.firstRevision(),
