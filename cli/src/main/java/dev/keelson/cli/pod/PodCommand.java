@@ -110,12 +110,13 @@ public final class PodCommand {
 
   private Ready follow(StatusPort port, Optional<TlsContexts> tls, int statusPort)
       throws IOException, InterruptedException {
+    var peers = new PeerMembers(tls);
     String logged = "";
     while (true) {
       // Published before asking, so that of two pods at least one sees the other's new state.
       var plan = publish();
       var settings = plan.settings();
-      var step = plan.next(askPods(tls, statusPort));
+      var step = plan.next(askPods(peers, statusPort));
       port.passProbes(step instanceof PodPlan.Step.Wait wait && wait.ready());
       try {
         switch (step) {
@@ -212,23 +213,25 @@ public final class PodCommand {
   }
 
   /** Includes the ordinals beyond the current size, whose pods may still be running. */
-  private List<PodState> askPods(Optional<TlsContexts> tls, int statusPort) {
+  private List<PodState> askPods(PeerMembers peers, int statusPort) {
     try (var threads =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("keelson-pod-ask").factory())) {
       var responses =
           IntStream.range(0, Pods.MAX_PODS)
-              .mapToObj(i -> CompletableFuture.supplyAsync(() -> ask(i, tls, statusPort), threads))
+              .mapToObj(
+                  i -> CompletableFuture.supplyAsync(() -> ask(i, peers, statusPort), threads))
               .toList();
       return responses.stream().map(CompletableFuture::join).toList();
     }
   }
 
-  private PodState ask(int ordinal, Optional<TlsContexts> tls, int statusPort) {
+  private PodState ask(int ordinal, PeerMembers peers, int statusPort) {
     if (ordinal == flags.ordinal()) {
       return new PodState.Unknown();
     }
     var pods = flags.pods();
-    return PeerMembers.query(pods.peerUrl(ordinal), ASK, tls)
+    return peers
+        .query(pods.peerUrl(ordinal), ASK)
         .<PodState>map(table -> new PodState.Running(pods.cluster(table.clusterId()), table))
         .orElseGet(() -> StatusPort.ask(pods, ordinal, statusPort));
   }

@@ -9,13 +9,18 @@ import java.util.Optional;
 
 /** Reads the member table over the peer protocol, which needs neither a user nor a quorum. */
 public final class PeerMembers {
-  private PeerMembers() {}
+  private final MemberQuery query;
+
+  /** Reuse the instance for retries, so that it logs each TLS failure only once. */
+  public PeerMembers(Optional<TlsContexts> tls) {
+    query = new MemberQuery(tls);
+  }
 
   /** Whether the member responds at a peer URL without TLS, and has a leader. */
   public static boolean hasLeader(Member member, long clusterId, Duration timeout) {
     var probe = Optional.of(MemberQuery.leaderProbe(member.peerUrls()));
     return member.peerUrls().stream()
-        .flatMap(url -> MemberQuery.ask(url, probe, timeout, Optional.empty()).stream())
+        .flatMap(url -> new MemberQuery(Optional.empty()).ask(url, probe, timeout).stream())
         .anyMatch(
             response ->
                 response.members().clusterId() == clusterId
@@ -24,8 +29,7 @@ public final class PeerMembers {
   }
 
   /** Empty if the member at this peer URL does not respond in time. */
-  public static Optional<MemberTable> query(
-      String peerUrl, Duration timeout, Optional<TlsContexts> tls) {
-    return MemberQuery.ask(peerUrl, timeout, tls);
+  public Optional<MemberTable> query(String peerUrl, Duration timeout) {
+    return query.ask(peerUrl, timeout);
   }
 }

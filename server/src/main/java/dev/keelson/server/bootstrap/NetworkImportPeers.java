@@ -55,7 +55,7 @@ record NetworkImportPeers(ServerConfig config, NetworkMemberLookup lookup) imple
     return Stream.concat(peerUrls.stream(), flags.others().stream())
         .distinct()
         .filter(url -> !flags.own().contains(url) && !ownUrls().contains(url))
-        .map(url -> MemberQuery.ask(url, Optional.empty(), ASK, lookup.tls()))
+        .map(url -> lookup.askHealth(url, ASK))
         .flatMap(Optional::stream)
         .toList();
   }

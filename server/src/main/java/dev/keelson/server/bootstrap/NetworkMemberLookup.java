@@ -25,18 +25,26 @@ import java.util.stream.Collectors;
 /**
  * Peers asked over the network, in real time.
  *
- * @param tls for URLs with https
  * @param records where members are found by their domain
  */
-public record NetworkMemberLookup(
-    Optional<TlsContexts> tls, SrvRecords records, boolean waitsForRepair) implements MemberLookup {
+public record NetworkMemberLookup(MemberQuery query, SrvRecords records, boolean waitsForRepair)
+    implements MemberLookup {
+  public NetworkMemberLookup(
+      Optional<TlsContexts> tls, SrvRecords records, boolean waitsForRepair) {
+    this(new MemberQuery(tls), records, waitsForRepair);
+  }
+
   public NetworkMemberLookup(Optional<TlsContexts> tls) {
     this(tls, SrvRecords.OF_MACHINE, false);
   }
 
+  Optional<TlsContexts> tls() {
+    return query.tls();
+  }
+
   @Override
   public Optional<MemberQuery.Answer> askHealth(String peerUrl, Duration timeout) {
-    return MemberQuery.ask(peerUrl, Optional.empty(), timeout, tls);
+    return query.ask(peerUrl, Optional.empty(), timeout);
   }
 
   @Override
@@ -54,12 +62,12 @@ public record NetworkMemberLookup(
 
   @Override
   public Optional<MemberTable> ask(String peerUrl, Duration timeout) {
-    return MemberQuery.ask(peerUrl, timeout, tls);
+    return query.ask(peerUrl, timeout);
   }
 
   @Override
   public Optional<MemberQuery.Answer> ask(String peerUrl, Returning returning, Duration timeout) {
-    return MemberQuery.ask(peerUrl, Optional.of(returning), timeout, tls);
+    return query.ask(peerUrl, Optional.of(returning), timeout);
   }
 
   @Override
@@ -90,7 +98,7 @@ public record NetworkMemberLookup(
   public List<String> awaitCaller(ServerConfig config, long clusterId, Duration timeout)
       throws StartException {
     try {
-      return FirstCaller.await(PeerTransportSettings.of(config).withTls(tls), clusterId, timeout);
+      return FirstCaller.await(PeerTransportSettings.of(config).withTls(tls()), clusterId, timeout);
     } catch (IOException e) {
       throw ListenFailure.of("listen-peer-urls", config.listeners().listenPeerUrls(), e);
     }

@@ -137,7 +137,7 @@ final class SecureCluster implements AutoCloseable {
   }
 
   boolean answers(int member, TlsContexts caller) {
-    return MemberQuery.ask(peerUrl(member), PATIENCE, Optional.of(caller)).isPresent();
+    return new MemberQuery(Optional.of(caller)).ask(peerUrl(member), PATIENCE).isPresent();
   }
 
   private TlsSettings settings(int member) {

@@ -10,6 +10,7 @@ import dev.keelson.server.cluster.MemberTableCodec;
 import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.cluster.Returning;
+import dev.keelson.tls.HandshakeFailure;
 import dev.keelson.tls.TlsContexts;
 import dev.keelson.tls.UnixSocket;
 import io.netty.buffer.Unpooled;
@@ -23,15 +24,39 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Asks a peer for the members, before this process is one. Blocks; for the start only. */
 public final class MemberQuery {
+  private static final Logger LOG = LoggerFactory.getLogger(NettyPeerTransport.class);
   private static final int MAX_ANSWER_BYTES = 16 << 20;
+  private static final int MAX_LOGGED_CAUSES = 8;
 
-  private MemberQuery() {}
+  private final Optional<TlsContexts> tls;
+
+  /** The logged causes of failed handshakes, by peer URL, until that peer responds. */
+  private final Map<String, Set<String>> logged = new ConcurrentHashMap<>();
+
+  /**
+   * Creates a thread-safe query. Reuse it for retries, so that it logs each TLS failure only once.
+   *
+   * @param tls for URLs with https
+   */
+  public MemberQuery(Optional<TlsContexts> tls) {
+    this.tls = tls;
+  }
+
+  public Optional<TlsContexts> tls() {
+    return tls;
+  }
 
   /**
    * What a member says to a process that is none.
@@ -53,14 +78,9 @@ public final class MemberQuery {
     }
   }
 
-  /**
-   * The members as the peer at this URL knows them; empty if it does not answer in time.
-   *
-   * @param tls for a URL with https
-   */
-  public static Optional<MemberTable> ask(
-      String peerUrl, Duration timeout, Optional<TlsContexts> tls) {
-    return ask(peerUrl, Optional.empty(), timeout, tls).map(Answer::members);
+  /** The members as the peer at this URL knows them; empty if it does not answer in time. */
+  public Optional<MemberTable> ask(String peerUrl, Duration timeout) {
+    return ask(peerUrl, Optional.empty(), timeout).map(Answer::members);
   }
 
   /**
@@ -68,8 +88,7 @@ public final class MemberQuery {
    *
    * @param returning empty if it does not
    */
-  public static Optional<Answer> ask(
-      String peerUrl, Optional<Returning> returning, Duration timeout, Optional<TlsContexts> tls) {
+  public Optional<Answer> ask(String peerUrl, Optional<Returning> returning, Duration timeout) {
     var url = PeerUrl.parse(peerUrl);
     if (url.isEmpty() || (url.get().isSecure() && tls.isEmpty())) {
       return Optional.empty();
@@ -79,6 +98,7 @@ public final class MemberQuery {
           url.get().isSocketFile()
               ? overSocketFile(url.get(), request(returning), timeout, tls)
               : overTcp(url.get(), request(returning), timeout, tls);
+      logged.remove(peerUrl);
       return Optional.of(
           new Answer(
               answer.getMember(),
@@ -87,8 +107,22 @@ public final class MemberQuery {
                   .filter(text -> !text.isEmpty())
                   .map(text -> NotReadyReason.parse(answer.getWaitsForCode(), text)),
               answer.hasEtcd() ? Optional.of(decode(answer.getEtcd())) : Optional.empty()));
+    } catch (SSLException e) {
+      logOnce(peerUrl, HandshakeFailure.reason(e));
+      return Optional.empty();
     } catch (IOException | IllegalArgumentException e) {
       return Optional.empty();
+    }
+  }
+
+  private void logOnce(String peerUrl, String cause) {
+    var causes = logged.computeIfAbsent(peerUrl, unused -> ConcurrentHashMap.newKeySet());
+    if (causes.size() < MAX_LOGGED_CAUSES && causes.add(cause)) {
+      LOG.warn(
+          "failed to establish TLS with peer url={} detail=\"{}\"; check the peer certificates and"
+              + " the CA certificates on both sides",
+          peerUrl,
+          cause);
     }
   }
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Peers over TLS: only members with a certificate of the cluster's authority talk. */
 class SecurePeersTest {
   private static final Duration YEAR = Duration.ofDays(365);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir Path directory;
   private final TestCluster cluster = new TestCluster();
@@ -124,6 +125,35 @@ class SecurePeersTest {
         .contains("not signed by a trusted CA; its issuer is 'CN=other'");
     assertThat(atOne.events).isEmpty();
     assertThat(atTwo.events).isEmpty();
+  }
+
+  @Test
+  void queryLogsEachCauseOfAFailedHandshakeOnce() throws Exception {
+    var query = new MemberQuery(Optional.of(contexts("two", authority, "127.0.0.1")));
+    String wrongName = "https://localhost:" + portOfOne;
+    for (int i = 0; i < 3; i++) {
+      assertThat(query.ask(wrongName, TIMEOUT)).isEmpty();
+    }
+
+    assertThat(log.containing("failed to establish TLS with peer url=" + wrongName))
+        .singleElement()
+        .asString()
+        .contains("WARN", "valid for 127.0.0.1");
+  }
+
+  @Test
+  void queryLogsThatThePeerRejectsItsCertificate() throws Exception {
+    var other = CertificateAuthority.create("other", Instant.now(), YEAR);
+    var query = new MemberQuery(Optional.of(contexts("two", other, "127.0.0.1")));
+
+    // The peer may reset a connection before its alert is read.
+    await()
+        .untilAsserted(
+            () -> {
+              assertThat(query.ask("https://127.0.0.1:" + portOfOne, TIMEOUT)).isEmpty();
+              assertThat(log.containing("failed to establish TLS with peer url="))
+                  .anyMatch(line -> line.contains("the remote side rejected the handshake"));
+            });
   }
 
   @Test
