@@ -295,13 +295,15 @@ class MvccStoreTest {
     put("a", "2");
     compact(3);
     var told = new ArrayList<Long>();
-    store.compactor().whenFinished(3, () -> told.add(store.flushedIndex()), told::clear);
+    store
+        .compactor()
+        .whenFinished(3, () -> told.add(store.flushedIndex()), MvccStoreTest::removalFailed);
     assertThat(told).isEmpty();
 
     removeAll();
 
     assertThat(told).containsExactly(3L);
-    store.compactor().whenFinished(3, () -> told.add(-1L), told::clear);
+    store.compactor().whenFinished(3, () -> told.add(-1L), MvccStoreTest::removalFailed);
     assertThat(told).containsExactly(3L, -1L);
   }
 
@@ -313,7 +315,7 @@ class MvccStoreTest {
     compact(3);
     var old = store;
     var told = new ArrayList<String>();
-    old.compactor().whenFinished(3, () -> told.add("before"), told::clear);
+    old.compactor().whenFinished(3, () -> told.add("before"), MvccStoreTest::removalFailed);
     // The store of a snapshot: at a later revision, with removals still to do.
     store = MvccStore.open(TestEngines.memory(new SimulatedDisk(2)), MvccConfig.defaults());
     index = 0;
@@ -322,12 +324,16 @@ class MvccStoreTest {
     compact(3);
 
     old.compactor().succeededBy(store.compactor());
-    old.compactor().whenFinished(3, () -> told.add("after"), told::clear);
+    old.compactor().whenFinished(3, () -> told.add("after"), MvccStoreTest::removalFailed);
     while (old.compactor().step(10)) {}
     assertThat(told).isEmpty();
     removeAll();
 
     assertThat(told).containsExactly("before", "after");
+  }
+
+  private static void removalFailed() {
+    throw new AssertionError("the removal was reported as failed");
   }
 
   @Test
