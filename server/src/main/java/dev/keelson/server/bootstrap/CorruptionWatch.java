@@ -32,7 +32,7 @@ public final class CorruptionWatch implements MemberFailure, AutoCloseable {
   private static final long PAUSE_NANOS = 1_000_000_000;
 
   /** A member that was away may be the first of several that an operator replaces in turn. */
-  private static final int STABLE_ROUNDS = 30;
+  static final int STABLE_ROUNDS = 30;
 
   private final StartupContext context;
   private final MemberStorage storage;

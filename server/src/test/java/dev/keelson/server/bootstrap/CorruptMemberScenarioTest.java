@@ -7,7 +7,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.keelson.api.etcdserverpb.DefragmentRequest;
 import dev.keelson.api.etcdserverpb.HashKVRequest;
+import dev.keelson.api.etcdserverpb.HashRequest;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
+import dev.keelson.api.etcdserverpb.SnapshotRequest;
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.machine.work.ReportingRound;
+import dev.keelson.machine.work.Round;
 import dev.keelson.server.Machine;
 import dev.keelson.server.Scrape;
 import dev.keelson.server.StartException;
@@ -23,6 +28,7 @@ import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +45,9 @@ class CorruptMemberScenarioTest {
   private static final int KEYS = 60;
 
   @TempDir private Path directory;
+
+  /** How often a corrupt member has decided to keep voting. */
+  private final AtomicInteger repairChecks = new AtomicInteger();
 
   @Test
   void corruptLeaderHelpsToReplaceBothFollowersAndIsRepairedAfterwards() throws Exception {
@@ -81,12 +90,12 @@ class CorruptMemberScenarioTest {
 
   @Test
   void memberKeepsVotingWhenACompactionReadsACorruptBlock() throws Exception {
-    try (var cluster = newCluster("--quota-backend-bytes=2000000").startAll()) {
+    try (var cluster = newCluster("--quota-backend-bytes=2000000")) {
+      startWithFastRepairChecks(cluster, 0, 1, 2);
       int leader = cluster.awaitLeader();
       int corrupt = corruptLastFollower(cluster, leader);
 
-      assertCompactionFails(cluster, corrupt);
-      assertCorruptMemberVotes(cluster, corrupt, leader);
+      assertVotesAfter(() -> assertCompactionFails(cluster, corrupt), cluster, corrupt, leader);
 
       // Only the corrupt member exceeds the quota, which must not raise the cluster's alarm.
       for (int i = 0; i < 25; i++) {
@@ -94,26 +103,34 @@ class CorruptMemberScenarioTest {
       }
 
       cluster.stop(corrupt);
-      cluster.start(corrupt); // resumes the compaction
-      assertCompactionFails(cluster, corrupt);
-      assertCorruptMemberVotes(cluster, corrupt, leader);
+      startWithFastRepairChecks(cluster, corrupt); // resumes the compaction
+      assertVotesAfter(() -> assertCompactionFails(cluster, corrupt), cluster, corrupt, leader);
     }
   }
 
   @Test
-  void corruptMemberRefusesDefragmentationAndKeepsVoting() throws Exception {
-    try (var cluster = newCluster().startAll()) {
+  void corruptMemberRefusesMaintenanceAndKeepsVoting() throws Exception {
+    try (var cluster = newCluster()) {
+      startWithFastRepairChecks(cluster, 0, 1, 2);
       int leader = cluster.awaitLeader();
       int corrupt = corruptLastFollower(cluster, leader);
-      var maintenance = MaintenanceGrpc.newBlockingStub(cluster.client(corrupt).connection());
-      assertThatThrownBy(() -> maintenance.hashKV(HashKVRequest.getDefaultInstance()))
-          .hasMessageContaining("data is corrupt");
 
-      assertThatThrownBy(() -> maintenance.defragment(DefragmentRequest.getDefaultInstance()))
-          .hasMessageContaining("data is corrupt");
-
-      assertCorruptMemberVotes(cluster, corrupt, leader);
+      assertVotesAfter(() -> assertMaintenanceFails(cluster, corrupt), cluster, corrupt, leader);
     }
+  }
+
+  private static void assertMaintenanceFails(TestCluster cluster, int member) {
+    var calls = MaintenanceGrpc.newBlockingStub(cluster.client(member).connection());
+    String error = EtcdError.MEMBER_CORRUPT.message();
+    assertThatThrownBy(() -> calls.hashKV(HashKVRequest.getDefaultInstance()))
+        .hasMessage("UNAVAILABLE: " + error);
+    assertThatThrownBy(() -> calls.hash(HashRequest.getDefaultInstance()))
+        .hasMessage("UNAVAILABLE: " + error);
+    assertThatThrownBy(
+            () -> calls.snapshot(SnapshotRequest.getDefaultInstance()).forEachRemaining(_ -> {}))
+        .hasMessage("INTERNAL: " + error);
+    assertThatThrownBy(() -> calls.defragment(DefragmentRequest.getDefaultInstance()))
+        .hasMessageStartingWith("RESOURCE_EXHAUSTED: cannot defragment");
   }
 
   /** Stops one follower, and returns the other, whose vote the leader then needs. */
@@ -131,13 +148,46 @@ class CorruptMemberScenarioTest {
         .hasMessageContaining("physical compaction failed");
   }
 
-  private static void assertCorruptMemberVotes(TestCluster cluster, int corrupt, int leader) {
-    await().atMost(PATIENCE).until(() -> Files.exists(cluster.home(corrupt).resolve("CORRUPT")));
+  private void assertVotesAfter(Runnable failure, TestCluster cluster, int corrupt, int leader) {
+    for (int i = 0; i < 3; i++) {
+      failure.run();
+    }
+    // Long enough for a member that wrongly sees a healthy majority to stop.
+    int enough = repairChecks.get() + 2 * CorruptionWatch.STABLE_ROUNDS;
     await()
         .atMost(PATIENCE)
         .failFast("the corrupt member has stopped", () -> !cluster.server(corrupt).isRunning())
-        .during(Duration.ofSeconds(1))
-        .until(() -> cluster.client(leader).put("quorum", "with the corrupt member") > 0);
+        .until(() -> repairChecks.get() >= enough);
+
+    assertThat(cluster.home(corrupt).resolve("CORRUPT")).exists();
+    assertThat(cluster.client(leader).put("quorum", "with the corrupt member")).isPositive();
+  }
+
+  private void startWithFastRepairChecks(TestCluster cluster, int... members)
+      throws StartException {
+    for (int member : members) {
+      var own = Machine.own(cluster.config(member));
+      var workers =
+          own.workers()
+              .wrapping(
+                  (name, round) -> name.equals(CorruptionWatch.WORKER) ? countFast(round) : round);
+      cluster.start(
+          member,
+          new Machine(own.tuning(), workers, own.disk(), own.engines(), own.space(), own.peers()));
+    }
+  }
+
+  private Round countFast(Round check) {
+    return new ReportingRound(check::failed) {
+      @Override
+      public long run() {
+        if (check.run() == WHEN_WOKEN) {
+          return WHEN_WOKEN;
+        }
+        repairChecks.incrementAndGet();
+        return Duration.ofMillis(5).toNanos();
+      }
+    };
   }
 
   @Test
