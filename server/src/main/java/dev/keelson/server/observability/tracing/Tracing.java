@@ -33,17 +33,21 @@ public final class Tracing implements AutoCloseable {
 
   /** Traces calls from now on; the collector is connected to with the first span. */
   public static Tracing start(ServerConfig.Tracing setting) {
+    return start(setting, BATCH_WITHIN);
+  }
+
+  static Tracing start(ServerConfig.Tracing setting, Duration exportTimeout) {
     var collector =
         OtlpGrpcSpanExporter.builder()
             .setEndpoint("http://" + setting.address())
-            .setTimeout(BATCH_WITHIN)
+            .setTimeout(exportTimeout)
             .setComponentLoader(CollectorConnection.loader())
             .build();
     var batches =
         BatchSpanProcessor.builder(new ReportedExporter(collector, setting.address()))
             .setMaxQueueSize(MAX_QUEUED_SPANS)
             .setScheduleDelay(BETWEEN_BATCHES)
-            .setExporterTimeout(BATCH_WITHIN)
+            .setExporterTimeout(exportTimeout)
             .build();
     return new Tracing(
         SdkTracerProvider.builder()

@@ -25,6 +25,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -184,17 +185,18 @@ class TracingTest {
   @Test
   void aCollectorThatDoesNotAnswerHoldsNothingUp() {
     collector.silent = true;
-    try (var tracing = tracing(ALL);
+    var setting = new ServerConfig.Tracing(collector.address(), "etcd", "a", ALL);
+    // The first export never times out, so a put that waited for it would never end.
+    try (var tracing = Tracing.start(setting, Duration.ofDays(1));
         var port = TestPort.start(tracing.calls())) {
-      var kv = kv(port);
+      var kv = kv(port).withDeadlineAfter(Duration.ofMinutes(10));
       kv.put(PUT);
       await().until(() -> !collector.spans().isEmpty());
       // More than the queue holds, while a batch waits for its answer.
       for (int i = 0; i < 3_000; i++) {
         kv.put(PUT);
       }
-      // The puts' own end shows that none waited; a slow machine sends a second batch meanwhile.
-      assertThat(collector.names()).hasSizeLessThan(3_000);
+      assertThat(collector.names()).hasSizeBetween(1, 2);
     }
   }
 
