@@ -34,6 +34,7 @@ final class LocationWatch {
   private final Map<Writer, Tail> tails = new HashMap<>();
   private Set<String> foreign = Set.of();
   private Optional<Look> previous = Optional.empty();
+  private boolean hasJoined;
   private volatile OptionalLong stalledSinceNanos = OptionalLong.empty();
 
   private record Writer(String stream, long disk) {}
@@ -103,6 +104,7 @@ final class LocationWatch {
 
   /** Forgets what was seen, because this member does the saving now. */
   void reset() {
+    hasJoined = true;
     previous = Optional.empty();
     stalledSinceNanos = OptionalLong.empty();
   }
@@ -128,6 +130,10 @@ final class LocationWatch {
     long patience = TimeUnit.SECONDS.toNanos(PATIENCE * context.place().pace().changesSeconds());
     long revision = context.store().read(StoreContent::revision);
     var own = ownTails();
+    hasJoined |= context.source().followsInTerm().getAsLong() != 0;
+    if (!hasJoined) {
+      return; // Its store may not list the members yet, so it cannot recognize their files.
+    }
     if (previous.isPresent()) {
       var last = previous.get();
       if (now - last.nanos < patience) {

@@ -265,6 +265,24 @@ class BackupFaultsTest {
   }
 
   @Test
+  void aMemberReportsNoLagUntilItHasJoinedItsCluster() {
+    var rejoining = new BackupMember(12, directory, clock);
+    rejoining.leadsInTerm = 0;
+    for (int look = 0; look < 4; look++) {
+      rejoining.runAfter(5);
+      assertThat(rejoining.backups().lastSavedChangeAgeSeconds()).isZero();
+    }
+
+    rejoining.followsInTerm = 1;
+    rejoining.runAfter(5);
+    assertThat(rejoining.backups().lastSavedChangeAgeSeconds()).isZero();
+
+    rejoining.followsInTerm = 0;
+    rejoining.runAfter(5);
+    assertThat(rejoining.backups().lastSavedChangeAgeSeconds()).as("quorum loss").isEqualTo(5);
+  }
+
+  @Test
   void plainFilesJoinEncryptedOnesOnlyWithAFlag(@TempDir Path keys) throws IOException {
     var location = new BackupLocation.Directory(directory);
     var recipients = AgeKey.generate(keys.resolve("key")).recipients();
