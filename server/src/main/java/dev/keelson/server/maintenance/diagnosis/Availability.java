@@ -1,5 +1,6 @@
 package dev.keelson.server.maintenance.diagnosis;
 
+import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.util.ArrayList;
@@ -98,13 +99,15 @@ final class Availability {
         "is connected to its peers, but was not checked: %s %s"
             .formatted(
                 String.join(", ", member.member().getClientURLsList()),
-                failure.map(Failure::problem).orElse("reaches a different member")),
+                failure
+                    .map(Failure::problem)
+                    .orElse("was published during this check, or reaches a different member")),
         failure
             .filter(Failure::wasReached)
             .map(Failure::advice)
             .orElse(
-                "Add an address that reaches it to --endpoints, or correct its"
-                    + " --advertise-client-urls."));
+                "If it is starting or stopping, run doctor again. Otherwise add an address that"
+                    + " reaches it to --endpoints, or correct its --advertise-client-urls."));
   }
 
   private Finding absent(ExaminedMember member) {
@@ -122,16 +125,19 @@ final class Availability {
           .orElseGet(() -> of(level, name, probe, hasQuorum(), cluster));
     }
     if (member.member().getClientURLsCount() > 0) {
+      return displaced(member, level);
+    }
+    String peerUrls = String.join(", ", member.member().getPeerURLsList());
+    // A learner that an operator has added has no name until it publishes its client URLs.
+    if (!member.votes() && !member.member().getName().isEmpty()) {
       return new Finding(
           level,
           name,
-          "is not running at %s: another member responds there"
-              .formatted(String.join(", ", member.member().getClientURLsList())),
-          "Start it on its own data directory, and check its --advertise-client-urls.");
+          "has not finished joining the cluster; its peer URL is " + peerUrls,
+          "If it is running, run doctor again in a minute. Its /health endpoint reports what it is"
+              + " waiting for. Otherwise start it.");
     }
-    String problem =
-        "has never joined the cluster; its peer URL is "
-            + String.join(", ", member.member().getPeerURLsList());
+    String problem = "has never joined the cluster; its peer URL is " + peerUrls;
     if (cluster.probes().anyMatch(Waiting::startedEmpty)) {
       return new Finding(level, name, problem, Waiting.KEEP);
     }
@@ -142,6 +148,25 @@ final class Availability {
         ("Start it. If it is running, add its client URL to --endpoints. %s If it was added by"
                 + " mistake, run %s.")
             .formatted(ifItExits(cluster), cluster.command("member remove " + member.id())));
+  }
+
+  /** Another ID responds at its client URL. During a rejoin, the cluster lists both of its IDs. */
+  private Finding displaced(ExaminedMember member, Level level) {
+    for (var other : cluster.members()) {
+      if (Lineage.areRelated(member.member().getID(), other.member().getID())) {
+        return new Finding(
+            level,
+            member.name(),
+            "is being replaced by its new ID " + other.id(),
+            NotReadyReason.Code.REJOINING.advice().orElseThrow());
+      }
+    }
+    return new Finding(
+        level,
+        member.name(),
+        "is not running at %s: another member responds there"
+            .formatted(String.join(", ", member.member().getClientURLsList())),
+        "Start it on its own data directory, and check its --advertise-client-urls.");
   }
 
   /** The others were restored from an older backup, or started empty, and have elected a leader. */

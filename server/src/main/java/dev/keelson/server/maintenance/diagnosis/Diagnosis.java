@@ -181,11 +181,18 @@ public final class Diagnosis {
         return AddressChecks.ofAdvertised(member, probe.endpoint(), failure);
       }
     }
+    String unpublished =
+        Words.names(
+            cluster.members().stream()
+                .filter(one -> one.probe().isEmpty() && one.member().getClientURLsCount() == 0));
     return new Finding(
         Level.WARNING,
         probe.endpoint(),
         failure.problem(),
-        "No member advertises this address. If clients use it, add it to --listen-client-urls."
-            + " Otherwise remove it from --endpoints.");
+        unpublished.isEmpty()
+            ? "No member advertises this address. If clients use it, add it to"
+                + " --listen-client-urls. Otherwise remove it from --endpoints."
+            : "This address may belong to %s. Run doctor again once every member has joined."
+                .formatted(unpublished));
   }
 }

@@ -9,6 +9,7 @@ import dev.keelson.api.etcdserverpb.DowngradeInfo;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.api.usage.Forecast;
+import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.maintenance.diagnosis.Failure.Kind;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
@@ -106,6 +107,64 @@ class DiagnosisTest {
         .containsExactly("has replaced corrupt data in /data (repairs: 1)");
   }
 
+  /** Lists the learner as which m3 rejoins, and returns its ID. It has no client URLs yet. */
+  private long addReplacement() {
+    long id = Lineage.next(3, true, 0);
+    members = new ArrayList<>(members);
+    members.add(members.get(2).toBuilder().setID(id).setIsLearner(true).clearClientURLs().build());
+    return id;
+  }
+
+  @Test
+  void formerIdOfARejoiningMemberIsNotBlamedOnItsClientUrls() {
+    long id = addReplacement();
+    String metrics = "etcd_server_id{server_id=\"%x\"} 1.0".formatted(id);
+    String reason = NotReadyReason.Code.REJOINING.with().healthText();
+
+    assertThat(diagnose(well(1), well(2), waiting(3, reason, metrics)))
+        .extracting(Finding::level, Finding::problem)
+        .containsExactly(
+            tuple(Level.ACT_NOW, "is being replaced by its new ID %x".formatted(id)),
+            tuple(Level.WARNING, "is running but not serving: " + reason));
+  }
+
+  @Test
+  void rejoiningMemberWithoutClientUrlsIsNotAMistake() {
+    addReplacement();
+    members.remove(2);
+
+    assertThat(diagnose(well(1), well(2)))
+        .singleElement()
+        .satisfies(
+            one -> {
+              assertThat(one.problem()).startsWith("has not finished joining the cluster");
+              assertThat(one.advice()).doesNotContain("client URL", "member remove");
+            });
+  }
+
+  @Test
+  void clientUrlThatWasNotProbedMayBeNew() {
+    var leader = with(1, "etcd_network_active_peers{Local=\"1\",Remote=\"3\"} 1.0");
+
+    assertThat(diagnose(leader, well(2)))
+        .extracting(Finding::problem)
+        .singleElement(STRING)
+        .endsWith("was published during this check, or reaches a different member");
+  }
+
+  @Test
+  void unlistedEndpointMayBelongToAMemberWithoutClientUrls() {
+    addReplacement();
+    members.remove(2);
+
+    assertThat(diagnose(well(1), well(2), down(3)))
+        .filteredOn(one -> one.about().equals(url(3)))
+        .extracting(Finding::advice)
+        .singleElement(STRING)
+        .contains("may belong to m3")
+        .doesNotContain("--listen-client-urls", "remove it");
+  }
+
   @Test
   void aHealthyClusterHasNoFinding() {
     assertThat(diagnose(well(1), well(2), well(3))).isEmpty();
@@ -184,6 +243,7 @@ class DiagnosisTest {
             one -> {
               assertThat(one.level()).isEqualTo(Level.WARNING);
               assertThat(one.problem()).startsWith("is connected to its peers");
+              assertThat(one.advice()).startsWith("If it is starting or stopping");
             });
   }
 
