@@ -29,7 +29,7 @@ final class BackupChecks {
           .filter(sample -> sample.value() > 0)
           .forEach(sample -> found.add(rollback(sample, cluster)));
     }
-    cluster.leader().flatMap(leader -> unchecked(leader.metrics())).ifPresent(found::add);
+    cluster.leader().flatMap(leader -> unchecked(leader, cluster)).ifPresent(found::add);
     return found;
   }
 
@@ -58,28 +58,52 @@ final class BackupChecks {
         true);
   }
 
-  private static Optional<Finding> unchecked(MetricsPage leader) {
+  private static Optional<Finding> unchecked(ExaminedMember leader, ClusterView cluster) {
     String location = setting(leader, "backup-dir");
-    if (location.equals("not set")) {
-      return note(
-          "has no continuous backups, so a restore was not checked",
-          "Set --backup-dir on every member, or verify your own snapshots.");
+    if (!location.equals("not set")) {
+      return location.equals("set") ? uncheckedFiles(List.of(leader)) : Optional.empty();
     }
-    if (location.equals("set")
-        && leader.values("keelson_backup_checked_timestamp_seconds").sum() == 0) {
+    // A follower writes backups if the leader does not use its location.
+    var writers = withLocation(cluster, "set");
+    if (!writers.isEmpty()) {
+      return uncheckedFiles(writers);
+    }
+    var unknown = withLocation(cluster, "");
+    return unknown.isEmpty()
+        ? note(
+            "has no continuous backups, so a restore was not checked",
+            "Set --backup-dir on every member, or verify your own snapshots.")
+        : note(
+            "was not checked for continuous backups on %s; the others write none"
+                .formatted(Words.names(unknown.stream())),
+            "Set --backup-dir on every member, so that backups continue when a member fails.");
+  }
+
+  private static List<ExaminedMember> withLocation(ClusterView cluster, String value) {
+    return cluster.members().stream()
+        .filter(member -> setting(member, "backup-dir").equals(value))
+        .toList();
+  }
+
+  private static Optional<Finding> uncheckedFiles(List<ExaminedMember> writers) {
+    if (writers.stream()
+        .allMatch(
+            one -> one.metrics().values("keelson_backup_checked_timestamp_seconds").sum() == 0)) {
       return note(
-          "has backups that its leader has not checked yet",
+          "has backups that were not checked yet",
           "Run doctor again, or run `keelson snapshot verify LOCATION`.");
     }
-    return setting(leader, "backup-encrypt-to").startsWith("fingerprint")
+    return writers.stream()
+            .anyMatch(one -> setting(one, "backup-encrypt-to").startsWith("fingerprint"))
         ? note(
             "has encrypted backups, whose content was not checked",
             "Run `keelson snapshot verify LOCATION --identity FILE`.")
         : Optional.empty();
   }
 
-  private static String setting(MetricsPage metrics, String flag) {
-    return metrics.named("keelson_protection_setting").stream()
+  /** Empty if the member has not reported the flag. */
+  private static String setting(ExaminedMember member, String flag) {
+    return member.metrics().named("keelson_protection_setting").stream()
         .filter(sample -> sample.label("flag").equals(flag))
         .map(sample -> sample.label("value"))
         .findFirst()

@@ -166,6 +166,32 @@ class DiagnosisTest {
   }
 
   @Test
+  void missingBackupsAreClaimedOnlyIfEveryMemberReportsSo() {
+    String setting = "keelson_protection_setting{flag=\"backup-dir\",value=\"%s\"} 1.0\n";
+    String off = setting.formatted("not set");
+    String on = setting.formatted("set");
+    String corrupt = NotReadyReason.Code.CORRUPT.with("/data").healthText();
+
+    assertThat(notes(with(1, off), with(2, off), with(3, off)))
+        .containsExactly("has no continuous backups, so a restore was not checked");
+    for (var failing : List.of(down(3), waiting(3, corrupt, ""))) {
+      assertThat(notes(with(1, off), with(2, off), failing))
+          .containsExactly("was not checked for continuous backups on m3; the others write none");
+    }
+    assertThat(notes(with(1, off), with(2, off), with(3, on)))
+        .containsExactly("has backups that were not checked yet");
+    String checked = on + "keelson_backup_checked_timestamp_seconds 1.0";
+    assertThat(notes(with(1, off), with(2, on), with(3, checked))).isEmpty();
+  }
+
+  private static List<String> notes(Probe... probes) {
+    return diagnose(probes).stream()
+        .filter(one -> one.level() == Level.NOTE)
+        .map(Finding::problem)
+        .toList();
+  }
+
+  @Test
   void aHealthyClusterHasNoFinding() {
     assertThat(diagnose(well(1), well(2), well(3))).isEmpty();
   }
