@@ -67,7 +67,8 @@ class DoctorCommandTest {
     Run found = Run.of("doctor " + none, Map.of());
 
     assertThat(found.exitCode()).isEqualTo(2);
-    assertThat(found.said())
-        .startsWith("ACT NOW  " + none + " contains no member data: the file MEMBER");
+    assertThat(found.said()).startsWith("ACT NOW  " + none + " does not exist\n");
+    assertThat(Run.of("doctor " + scratch, Map.of()).said())
+        .contains("ACT NOW  " + scratch + " contains no member data: the file MEMBER");
   }
 }

@@ -132,8 +132,6 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
   }
 
   private record Explanation(String dataDir, StartupObserver observer) {
-    private static final String NO_MEMBER = "contains no member data: the file MEMBER is missing";
-
     DirectoryExamination of(Decision decision) throws IOException {
       return switch (decision) {
         case Restart unused -> intact(false);
@@ -144,7 +142,7 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
         case Refuse refusal -> of(refusal);
         case Create unused when observer.state() instanceof Empty ->
             urgent(
-                NO_MEMBER,
+                noMember(),
                 "Check the path, and that its volume is mounted. If the data is lost, start the"
                     + " member while a majority of the others is running. If all members have lost"
                     + " their data, move their directories aside and run `keelson snapshot restore`"
@@ -160,6 +158,12 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
                 "was not checked: an import from etcd was interrupted",
                 "Start the member, which completes the import.");
       };
+    }
+
+    private String noMember() {
+      return Files.notExists(Path.of(dataDir))
+          ? "does not exist"
+          : "contains no member data: the file MEMBER is missing";
     }
 
     private DirectoryExamination withoutStore() {
@@ -218,7 +222,7 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
                         || observer.state() instanceof Etcd
                         || observer.state() instanceof Unreadable
                     ? "cannot be started"
-                    : NO_MEMBER,
+                    : noMember(),
                 "A start exits with code %d: %s."
                     .formatted(refusal.reason().exitCode(), exception.getMessage()));
       };
