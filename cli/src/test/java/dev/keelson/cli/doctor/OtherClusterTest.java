@@ -120,6 +120,15 @@ class OtherClusterTest {
   }
 
   @Test
+  void statusReportsAnAddressThatLeadsToAnotherMember() throws IOException {
+    advertised.leadTo(own.endpoint(1));
+
+    assertThat(run("status", given.url()).said())
+        .containsPattern("m2 .* no response: another member responds at this address")
+        .doesNotContain("Warning");
+  }
+
+  @Test
   void doctorNeitherExaminesTheOtherClusterNorBlamesTheEndpoints() {
     assertThat(run("doctor", given.url()).said().replaceAll("\\s+", " "))
         .contains("leads to a member of another cluster")

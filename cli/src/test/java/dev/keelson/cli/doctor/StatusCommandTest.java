@@ -27,7 +27,8 @@ class StatusCommandTest {
           .untilAsserted(
               () ->
                   assertThat(Run.of("status --command-timeout=30s", environment).said())
-                      .containsPattern("no leader +3\\.\\S+ +\\S+ \\S*B +\\d+ +\\d+"));
+                      .containsPattern("no leader +3\\.\\S+ +\\S+ \\S*B +\\d+ +\\d+")
+                      .containsPattern("no response: .*Connection refused"));
     }
   }
 

@@ -39,10 +39,10 @@ public final class Overview {
     rows.add(row);
   }
 
-  /** Adds a member that did not answer. */
+  /** Adds a member that did not respond. */
   public void add(Member member, String endpoint, String why) {
     String name = member.getName().isEmpty() ? Hex.id(member.getID()) : member.getName();
-    rows.add(List.of(name, endpoint, "no answer: " + why));
+    rows.add(List.of(name, endpoint, "no response: " + why));
   }
 
   public void print() {
