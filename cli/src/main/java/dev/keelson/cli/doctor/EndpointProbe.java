@@ -138,7 +138,7 @@ final class EndpointProbe {
   }
 
   /** Probes the endpoints in parallel. */
-  private static List<Probe> ofAll(
+  static List<Probe> ofAll(
       List<String> endpoints, ToLongFunction<String> clusterIds, Session session) {
     return Endpoints.askAll(
             endpoints.stream().distinct().toList(),

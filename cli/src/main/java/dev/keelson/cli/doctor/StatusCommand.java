@@ -20,6 +20,7 @@ import dev.keelson.cli.ctl.print.Printer.EndpointStatus;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.server.maintenance.diagnosis.Builds;
 import dev.keelson.server.maintenance.diagnosis.Probe;
+import dev.keelson.server.maintenance.diagnosis.SplitCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -83,6 +84,7 @@ public final class StatusCommand implements CtlCommand {
     if (!likeEtcdctl && asked.answers.size() > 1) {
       warnOfMixedBuilds(members, asked, session);
     }
+    warnOfSplit(asked.statuses, session);
     return exitCode;
   }
 
@@ -149,6 +151,17 @@ public final class StatusCommand implements CtlCommand {
         .ifPresent(all -> session.terminal().say("Warning: unfinished upgrade: " + all));
   }
 
+  /** Doctor's probes are expensive, so they are sent only if the statuses leave a doubt. */
+  private static void warnOfSplit(Map<String, StatusResponse> statuses, Session session) {
+    if (SplitCluster.isPossible(statuses.values())) {
+      SplitCluster.of(EndpointProbe.ofAll(List.copyOf(statuses.keySet()), _ -> 0, session))
+          .map(
+              split ->
+                  "Warning: %s %s. %s".formatted(split.about(), split.problem(), split.advice()))
+          .ifPresent(session.terminal()::say);
+    }
+  }
+
   private static String bare(String url) {
     return url.startsWith("http://") ? url.substring("http://".length()) : url;
   }
@@ -198,6 +211,10 @@ public final class StatusCommand implements CtlCommand {
     private final Map<Long, EndpointStatus> answers = new HashMap<>();
     private final Map<String, String> failures = new HashMap<>();
     private final Map<String, String> waiting = new HashMap<>();
+
+    /** By endpoint, because copies of a member respond under one ID. */
+    private final Map<String, StatusResponse> statuses = new LinkedHashMap<>();
+
     private final long clusterId;
 
     Asked(long clusterId) {
@@ -245,6 +262,7 @@ public final class StatusCommand implements CtlCommand {
     private void accept(String endpoint, StatusResponse status) {
       if (status.getHeader().getClusterId() == clusterId) {
         answers.put(status.getHeader().getMemberId(), new EndpointStatus(bare(endpoint), status));
+        statuses.put(endpoint, status);
       } else {
         failures.put(bare(endpoint), EtcdError.OTHER_CLUSTER.message());
       }

@@ -223,6 +223,12 @@ class DoctorProtectionTest {
       cluster.start(1);
       String both = "--endpoints=" + cluster.endpoint(1) + "," + cluster.endpoint(2);
       assertThat(cluster.awaitFinding(both, "cluster", "is split").level()).isEqualTo("ACT NOW");
+
+      String patient = "status --command-timeout=30s ";
+      assertThat(Run.of(patient + both, Map.of()).said())
+          .contains("Warning: cluster is split", cluster.endpoint(1), cluster.endpoint(2));
+      String twice = "--endpoints=%1$s,http://%1$s".formatted(cluster.endpoint(1));
+      assertThat(Run.of(patient + twice, Map.of()).said()).doesNotContain("Warning");
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -11,10 +12,18 @@ import java.util.stream.Stream;
  * Finds two clusters that serve under one ID. Advice that assumes one cluster would be dangerous
  * then.
  */
-final class SplitCluster {
+public final class SplitCluster {
   private SplitCluster() {}
 
-  static Optional<Finding> of(List<Probe> probes) {
+  /** Whether {@link #of} can find a split among the endpoints that returned these statuses. */
+  public static boolean isPossible(Collection<StatusResponse> statuses) {
+    var leaders = statuses.stream().map(StatusResponse::getLeader).filter(id -> id != 0);
+    var members = statuses.stream().map(status -> status.getHeader().getMemberId());
+    return leaders.distinct().count() > 1 || members.distinct().count() < statuses.size();
+  }
+
+  /** Empty unless the probes show a split. */
+  public static Optional<Finding> of(List<Probe> probes) {
     var led = probes.stream().filter(probe -> statusOf(probe).getLeader() != 0).toList();
     if (led.stream().noneMatch(one -> led.stream().anyMatch(other -> disagree(one, other)))) {
       return Optional.empty();
