@@ -77,8 +77,10 @@ final class ConnectionSocket {
         return;
       }
       var out = new BufferedOutputStream(connected.getOutputStream());
+      // After a failed write, a TLS socket refuses this call with an error that hides the cause.
+      var in = new DataInputStream(new BufferedInputStream(connected.getInputStream()));
       loop.tryExecute(connection::connected);
-      thread("read", () -> read(connected));
+      thread("read", () -> read(in));
       for (byte[] next = outgoing.take(); next.length > 0; next = outgoing.take()) {
         out.write(next);
         if (outgoing.isEmpty()) {
@@ -152,9 +154,8 @@ final class ConnectionSocket {
     }
   }
 
-  private void read(Socket from) {
+  private void read(DataInputStream in) {
     try {
-      var in = new DataInputStream(new BufferedInputStream(from.getInputStream()));
       while (!closed) {
         Frame frame = Frame.read(in);
         // only now, since a port that accepts connections need not be a member

@@ -21,10 +21,14 @@ import dev.keelson.client.ScriptedMember;
 import dev.keelson.client.UnavailableException;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -35,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 class SocketTransportTest {
   private static final int LARGE = 3 << 20;
 
-  private final SocketTransport transport = new SocketTransport(ofSeconds(60));
+  private SocketTransport transport = new SocketTransport(ofSeconds(60));
 
   private KeelsonClient client(String endpoint) {
     return KeelsonClient.builder()
@@ -124,6 +128,42 @@ class SocketTransportTest {
       assertThat(transport.unreachable().orElseThrow())
           .startsWith("127.0.0.1:" + port)
           .contains("refused");
+    }
+  }
+
+  @Test
+  void resetAfterTheHandshakeIsReportedEvenIfTheReaderStartsLate() throws IOException {
+    transport = new SocketTransport(ofSeconds(60), (tcp, host, port) -> new ResetTlsSocket());
+    try (var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        var client = client("127.0.0.1:" + server.getLocalPort())) {
+      var unused = client.kv().async().get("a");
+
+      await().atMost(ofSeconds(60)).until(() -> transport.unreachable().isPresent());
+      assertThat(transport.unreachable().orElseThrow()).endsWith("Connection reset");
+    }
+  }
+
+  /** As in the JDK, the input stream is unavailable once a write has met the reset. */
+  private static final class ResetTlsSocket extends Socket {
+    private final Thread writer = Thread.currentThread();
+
+    @Override
+    public OutputStream getOutputStream() {
+      return OutputStream.nullOutputStream();
+    }
+
+    @Override
+    public InputStream getInputStream() throws IOException {
+      // Any other thread may get here after the first write.
+      if (!Thread.currentThread().equals(writer)) {
+        throw new SocketException("Socket input is already shutdown");
+      }
+      return new FilterInputStream(InputStream.nullInputStream()) {
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+          throw new SocketException("Connection reset");
+        }
+      };
     }
   }
 
