@@ -44,6 +44,23 @@ export const scenarios = {
     }
   },
 
+  async 'backups are not reported as off while a member does not respond'({ tab }) {
+    await tab.page.route('**/inspect/cluster', async (route) => {
+      const json = await (await route.fetch()).json();
+      for (const member of json.members) member.backups = undefined;
+      json.members[2].contact = 'NO_RESPONSE';
+      await route.fulfill({ json });
+    });
+    try {
+      await tab.go('#backups');
+      for (const row of [/^m1Off$/, /^m3Unknown$/]) await tab.sees(row, 'tr');
+      await tab.go('#overview');
+      await tab.sees('backup state unknown');
+    } finally {
+      await tab.page.unrouteAll({ behavior: 'wait' });
+    }
+  },
+
   async 'usage leads to a prefix and sets its quota'({ tab, root }) {
     await tab.go('#usage');
     await tab.role('region', 'Space by prefix').getByRole('link', { name: '/registry/' }).click();

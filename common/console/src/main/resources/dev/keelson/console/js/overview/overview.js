@@ -55,7 +55,8 @@ function ClusterOverview({ params }) {
 function summary({ verdict, header, checks_pending, members = [] }) {
   const backups = members.flatMap((member) => member.backups ?? []);
   const lastFull = Math.max(0, ...backups.map((each) => num(each.last_full_millis)));
-  let backup = backups.length ? 'no backup yet' : 'no continuous backups';
+  let backup = members.some((member) => member.contact) ? 'backup state unknown' : 'no continuous backups';
+  if (backups.length) backup = 'no backup yet';
   if (backups.some((each) => each.failing_since_millis)) backup = 'backups are failing';
   else if (lastFull) backup = `last full backup ${ago(lastFull)}`;
   return `${verdict?.voters_responding ?? 0} of ${verdict?.voters} voters respond · revision ${rev(header.revision)} · ${backup}${checks_pending ? ' · checks in progress' : ''}`;

@@ -103,7 +103,7 @@ function stateOf({ name, contact, backups }, findings) {
 /** @param {Api.Cluster} cluster @param {number} chosen */
 function backups({ members = [], findings: all = [] }, chosen) {
   const states = members.flatMap((member) => (member.backups ? { ...member.backups, member: member.name ?? '' } : []));
-  if (!states.length) return NOT_CONFIGURED;
+  if (!states.length) return members.some((member) => member.contact) ? locations(members, []) : NOT_CONFIGURED;
   const findings = all.filter(({ problem }) => problem?.includes('backup'));
   const periods = periodsOf(states);
   const problems = new Set(states.flatMap((state) => state.listing?.problems ?? []));
@@ -129,6 +129,12 @@ function backups({ members = [], findings: all = [] }, chosen) {
         <footer>This list comes from the names and headers of the files. To check their content, run <code class="key">keelson snapshot verify</code>.</footer>
       <//>`
     }
+    ${locations(members, findings)}`;
+}
+
+/** @param {Api.Member[]} members @param {Api.Finding[]} findings */
+function locations(members, findings) {
+  return html`
     <${Card} title="Locations">
       ${table(members, [
         ['Member', (member) => safe(member.name)],
