@@ -181,7 +181,7 @@ public final class StatusCommand implements CtlCommand {
       all = false;
       String endpoint = member.getClientURLsCount() == 0 ? "" : bare(member.getClientURLs(0));
       String otherwise =
-          endpoint.isEmpty() ? "it has not started yet" : "another member responds at this address";
+          endpoint.isEmpty() ? "it has not joined yet" : "another member responds at this address";
       String why =
           asked.waiting.getOrDefault(endpoint, asked.failures.getOrDefault(endpoint, otherwise));
       if (likeEtcdctl) {

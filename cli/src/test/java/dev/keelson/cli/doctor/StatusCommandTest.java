@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.embedded.EmbeddedCluster;
+import dev.keelson.machine.net.ReservedPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -29,6 +30,22 @@ class StatusCommandTest {
                   assertThat(Run.of("status --command-timeout=30s", environment).said())
                       .containsPattern("no leader +3\\.\\S+ +\\S+ \\S*B +\\d+ +\\d+")
                       .containsPattern("no response: .*Connection refused"));
+    }
+  }
+
+  /** A learner that rejoins is already running, so the message cannot say that it is stopped. */
+  @Test
+  void memberWithoutClientUrlsHasNotJoined() {
+    try (var cluster = EmbeddedCluster.start(1);
+        var peer = ReservedPort.any()) {
+      var environment = Map.of("ETCDCTL_ENDPOINTS", cluster.endpoints().getFirst());
+      String patient = " --dial-timeout=2m --command-timeout=2m";
+      var added =
+          Run.of("member add m2 --learner --peer-urls=" + peer.url() + patient, environment);
+      assertThat(added.exitCode()).as(added.said()).isZero();
+
+      assertThat(Run.of("status" + patient, environment).said())
+          .contains("no response: it has not joined yet");
     }
   }
 
