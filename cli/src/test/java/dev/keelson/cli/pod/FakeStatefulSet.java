@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.keelson.cli.KeelsonProcess;
+import dev.keelson.cli.ctl.Run;
 import dev.keelson.machine.net.ReservedPort;
 import dev.keelson.member.testing.TestProcess;
 import java.io.IOException;
@@ -142,27 +143,34 @@ final class FakeStatefulSet implements AutoCloseable {
     }
   }
 
-  void put(String key) throws IOException {
-    run(0, "put", key, "", endpoints(1), "--command-timeout=1m");
+  void put(String key) {
+    client("put", key, "", endpoints(1), "--command-timeout=1m");
   }
 
-  List<String> keys() throws IOException {
+  List<String> keys() {
     String keys =
-        run(0, "get", "", "--prefix", "--keys-only", endpoints(1), "--command-timeout=1m");
+        client("get", "", "--prefix", "--keys-only", endpoints(1), "--command-timeout=1m");
     return keys.lines().filter(line -> !line.isEmpty()).toList();
   }
 
-  long revision() throws IOException {
-    String json = run(0, "get", "any", "-w=json", endpoints(1), "--command-timeout=1m");
+  long revision() {
+    String json = client("get", "any", "-w=json", endpoints(1), "--command-timeout=1m");
     return Long.parseLong(json.replaceFirst("(?s).*\"revision\":(\\d+).*", "$1"));
   }
 
-  void saveSnapshot(Path file) throws IOException {
-    run(0, "snapshot", "save", file.toString(), endpoints(1));
+  void saveSnapshot(Path file) {
+    client("snapshot", "save", file.toString(), endpoints(1));
   }
 
-  void disableAuth() throws IOException {
-    run(0, "auth", "disable", endpoints(1), "--command-timeout=1m");
+  void disableAuth() {
+    client("auth", "disable", endpoints(1), "--command-timeout=1m");
+  }
+
+  /** Runs a client command in this JVM, which saves the start of a process. */
+  private String client(String... args) {
+    var run = Run.of(List.of(args), "", variables);
+    assertThat(run.exitCode()).as(run.said()).isZero();
+    return run.said();
   }
 
   private String run(int exitCode, String... args) throws IOException {

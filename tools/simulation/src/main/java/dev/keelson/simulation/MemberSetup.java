@@ -41,13 +41,11 @@ record MemberSetup(Settings settings, List<String> flags, Optional<ServerConfig.
                 "--election-timeout=1000",
                 "--max-learners=3",
                 "--rejoin=false",
+                "--bcrypt-cost=4",
                 "--snapshot-count=" + sizes.snapshotCount(),
                 "--snapshot-catchup-entries=" + sizes.catchupEntries()));
     if (settings.load().quotaBytes() > 0) {
       flags.add("--quota-backend-bytes=" + settings.load().quotaBytes());
-    }
-    if (settings.load().authNanos() > 0) {
-      flags.add("--bcrypt-cost=4");
     }
     if (settings.load().leasesAreRecorded()) {
       flags.add("--lease-checkpoint-interval=1s");

@@ -50,7 +50,8 @@ class TokenUpgradeTest {
           await().atMost(Clusters.PATIENCE).until(() -> login(cluster.member(0)).endsWith(".0"));
           assertTokensAreShared(cluster);
           replace(cluster.member(0), released, cluster);
-        });
+        },
+        "--bcrypt-cost=4");
   }
 
   private static void replace(MemberProcess member, Program next, ProcessCluster cluster) {
