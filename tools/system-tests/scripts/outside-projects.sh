@@ -1,14 +1,13 @@
 #!/usr/bin/env bash
 # Builds and runs the projects in examples/outside as their users do, and runs a program that was
-# compiled against a release with this build's libraries. Also runs the client on the class paths of
-# Spring Boot and Quarkus. Checks whose tools are missing are skipped.
+# compiled against a release with this build's libraries. Checks whose tools are missing are skipped.
 #
 #   tools/system-tests/scripts/outside-projects.sh [--all] [--built | --repository=DIR | GIT_URL]
 #
-#   --all     adds the older releases, Gradle, the client on Java 25, Spring Boot 3.5, the outage test,
-#             and the test kit on Java 17 and 21
+#   --all     adds the older releases, Gradle, JUnit 5, the Spring Boot projects, the client on Java 25
+#             and on the class paths of Spring Boot and Quarkus, and the test kit on Java 17 and 21
 #   --built   uses the jars that were built in this tree, instead of the manual's install command
-#   --repository=DIR  uses the Maven repository of a release
+#   --repository=DIR  uses the Maven repository of a release, and adds JUnit 5 and the frameworks
 #   GIT_URL   runs the install command in a clone of that repository, instead of in this tree
 #
 # Exit codes: 0 success, 1 a check failed, 2 wrong usage or the libraries could not be installed,
@@ -296,9 +295,6 @@ if $all || [ -z "$(jdk 17)" ]; then
 fi
 
 expect 'test kit, Maven, Java 25' '' "$jdk25" cluster maven test
-cp -R "$root/examples/outside/cluster" "$work/junit-5"
-sed -i "0,/<dependencies>/s,,&$junit5," "$work/junit-5/pom.xml"
-expect 'test kit, JUnit 5' '' "$jdk25" junit-5 maven test
 expect_gradle 'test kit, Gradle, Java 25' '' "$jdk25" cluster with_gradle test
 if $all; then
   try_older_java
@@ -311,10 +307,15 @@ for release in "${releases[@]}"; do
     try_released "$release"
   fi
 done
-expect 'client under Spring Boot and Quarkus, without keelson-bom' '3 class paths passed' "$jdk25" frameworks try_frameworks
 
-expect 'Spring Boot 4 guide, test' '' "$jdk25" spring-boot maven test
-expect 'Spring Boot 4 rolling restart, gateway' '' "$jdk25" spring-discovery maven test -P gateway
+if $all || [ -n "$packaged" ]; then
+  cp -R "$root/examples/outside/cluster" "$work/junit-5"
+  sed -i "0,/<dependencies>/s,,&$junit5," "$work/junit-5/pom.xml"
+  expect 'test kit, JUnit 5' '' "$jdk25" junit-5 maven test
+  expect 'client under Spring Boot and Quarkus, without keelson-bom' '3 class paths passed' "$jdk25" frameworks try_frameworks
+  expect 'Spring Boot 4 guide, test' '' "$jdk25" spring-boot maven test
+  expect 'Spring Boot 4 rolling restart, gateway' '' "$jdk25" spring-discovery maven test -P gateway
+fi
 if $all; then
   for project in spring-boot spring-service spring-discovery; do
     cp -R "$root/examples/outside/$project" "$work/$project-3"
