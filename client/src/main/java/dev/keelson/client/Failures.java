@@ -19,9 +19,7 @@ final class Failures {
           TOO_LARGE,
           "request headers exceed the limit",
           "not enough disk space to defragment",
-          "too many defragmentation requests",
-          "cannot defragment",
-          "the member is stopping");
+          "too many defragmentation requests");
 
   private static final int MAX_CAUSES = 16;
 

@@ -127,8 +127,6 @@ class FailuresTest {
           UNAVAILABLE | etcdserver: not capable
           RESOURCE_EXHAUSTED | request headers exceed the limit of 65536 bytes
           RESOURCE_EXHAUSTED | not enough disk space to defragment: 1 MiB are free
-          RESOURCE_EXHAUSTED | cannot defragment: this member's data is corrupt
-          RESOURCE_EXHAUSTED | the member is stopping
           """)
   void refusalIsDefiniteWhateverItsCode(Status.Code code, String message) {
     assertThat(Failures.of(code.toStatus().withDescription(message), CallKind.WRITE, true))

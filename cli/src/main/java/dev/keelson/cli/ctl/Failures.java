@@ -14,6 +14,8 @@ public final class Failures {
   /** etcd's Go client says this of every call without an answer in time. */
   public static final String TOO_LATE = "context deadline exceeded";
 
+  static final String CHECK_THE_DATA = "; the change may have been applied: read the data to check";
+
   /** Begins the messages that etcd's clients know; others are shown with their code. */
   private static final String SERVER = "etcdserver: ";
 
@@ -35,7 +37,7 @@ public final class Failures {
         failure instanceof IndefiniteException
                 && !isRefusedByAlarm(failure)
                 && !said.equals(EtcdError.APPLIED_ANSWER_TOO_LARGE.message())
-            ? said + "; the change may have been applied: read the data to check"
+            ? said + CHECK_THE_DATA
             : said + remedy(program, said);
     return said.equals(EtcdError.CORRUPT.message())
         ? line

@@ -129,7 +129,9 @@ final class MaintenanceCommands {
       if (done.answer().isPresent()) {
         session.out().line("Finished defragmenting" + whose);
       } else {
-        session.terminal().say("Failed to defragment" + whose + ". (" + done.failure() + ")");
+        // Whatever its result, a defragmentation changes no data.
+        String cause = done.failure().replace(Failures.CHECK_THE_DATA, "");
+        session.terminal().say("Failed to defragment" + whose + ". (" + cause + ")");
         exitCode = CtlException.FAILED;
       }
     }
