@@ -95,8 +95,10 @@ public final class StoppedMember implements AutoCloseable {
     throw state instanceof DirectoryState.Unreadable(var cause)
         ? cause
         : new RecoveryException(
-            "%s is not a complete data directory: the file MEMBER is missing"
-                .formatted(directory.root()));
+            directory.root()
+                + (disk.exists(directory.root())
+                    ? " is not a complete data directory: the file MEMBER is missing"
+                    : " does not exist"));
   }
 
   private static <E extends IOException> void throwIfPresent(Optional<E> error) throws E {

@@ -146,7 +146,7 @@ class DistributionTest {
     "certificates certs m1, ca.crt",
     "snapshot status none.db, Error: stat none.db: no such file or directory",
     "snapshot restore none.db, Error: open none.db: no such file or directory",
-    "recover none, the file MEMBER is missing"
+    "recover none, none does not exist"
   })
   void aCommandHasTheJarsThatItNeeds(String line, String answer)
       throws IOException, InterruptedException {
