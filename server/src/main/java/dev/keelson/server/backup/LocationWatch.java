@@ -131,8 +131,8 @@ final class LocationWatch {
     long revision = context.store().read(StoreContent::revision);
     var own = ownTails();
     hasJoined |= context.source().followsInTerm().getAsLong() != 0;
-    if (!hasJoined) {
-      return; // Its store may not list the members yet, so it cannot recognize their files.
+    if (!hasJoined && revision <= 1) {
+      return; // An empty store does not list the members, so their files cannot be recognized.
     }
     if (previous.isPresent()) {
       var last = previous.get();

@@ -283,6 +283,17 @@ class BackupFaultsTest {
   }
 
   @Test
+  void memberThatRestartsWithDataReportsALagWithoutALeader() {
+    var restarted = new BackupMember(12, directory, clock);
+    restarted.leadsInTerm = 0;
+    restarted.put("key", "value");
+    restarted.runAfter(5);
+    restarted.runAfter(5);
+
+    assertThat(restarted.backups().lastSavedChangeAgeSeconds()).isPositive();
+  }
+
+  @Test
   void plainFilesJoinEncryptedOnesOnlyWithAFlag(@TempDir Path keys) throws IOException {
     var location = new BackupLocation.Directory(directory);
     var recipients = AgeKey.generate(keys.resolve("key")).recipients();
