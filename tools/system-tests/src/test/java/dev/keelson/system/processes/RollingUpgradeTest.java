@@ -33,7 +33,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -75,12 +74,17 @@ class RollingUpgradeTest {
     return release.clusterVersion().equals("3.6");
   }
 
-  /** Each build continues the files of the other, and reads them as one history. */
-  @Test
+  /** Earlier releases record no timelines. */
+  static Stream<Release> releasesWithTimelines() {
+    return releases().filter(release -> release.isAfter(Release.of("bd29d172")));
+  }
+
+  /** Each build continues the files of the other, and reads them as one timeline. */
+  @ParameterizedTest
+  @MethodSource("releasesWithTimelines")
   @Tag("UP-mixed")
-  void backupsContinueThroughAnUpgradeAndBack(@TempDir Path scratch) {
-    var released =
-        ReleasedProgram.of(releases().filter(Release::isNewest).findFirst().orElseThrow());
+  void backupsContinueThroughAnUpgradeAndBack(Release release, @TempDir Path scratch) {
+    var released = ReleasedProgram.of(release);
     var place = new BackupDirectory(new PosixDisk(), backups);
     Clusters.with(
         released,
