@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.cli.ctl.TestMember;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -58,6 +60,16 @@ class DoctorCommandTest {
           .isEqualTo("Downgrade cancel success, cluster version 3.6\n");
       assertThat(Run.of("doctor", environment).said()).doesNotContain("downgrade");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"doctor", "recover"})
+  void fileIsNotMistakenForCorruptData(String command) throws IOException {
+    Path file = Files.createFile(scratch.resolve("snapshot.db"));
+
+    assertThat(Run.of(command + " " + file, Map.of()).said())
+        .contains(file + " is not a directory")
+        .doesNotContain("repair");
   }
 
   @Test

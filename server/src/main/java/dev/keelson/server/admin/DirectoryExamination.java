@@ -75,6 +75,13 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
    */
   public static DirectoryExamination of(String dataDir, Optional<Path> walDir)
       throws ConfigException, Disk.DirectoryLockedException, AccessDeniedException {
+    if (Files.isRegularFile(Path.of(dataDir))) {
+      return finding(
+          Level.ACT_NOW,
+          dataDir,
+          "is not a directory",
+          "Pass a member's data directory. To check a snapshot, run `keelson snapshot verify`.");
+    }
     var flags = new ArrayList<>(List.of("--data-dir=" + dataDir));
     walDir.ifPresent(path -> flags.add("--wal-dir=" + path));
     var machine = Machine.own(ServerConfig.of(flags.toArray(String[]::new)));

@@ -21,6 +21,7 @@ import dev.keelson.storage.wal.Wal;
 import dev.keelson.storage.wal.WalConfig;
 import dev.keelson.storage.wal.WalException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -59,6 +60,9 @@ public final class StoppedMember implements AutoCloseable {
    */
   public static StoppedMember open(StorageEnvironment storage, Path dataDir, Optional<Path> walDir)
       throws IOException {
+    if (Files.isRegularFile(dataDir)) {
+      throw new RecoveryException(dataDir + " is not a directory");
+    }
     var directory = DataDirectory.of(storage.disk(), dataDir, walDir);
     var unused =
         inspect(storage.disk(), directory); // a directory that is not a member's gets no lock file
