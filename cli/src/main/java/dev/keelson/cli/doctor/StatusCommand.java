@@ -84,8 +84,9 @@ public final class StatusCommand implements CtlCommand {
     if (!likeEtcdctl && asked.answers.size() > 1) {
       warnOfMixedBuilds(members, asked, session);
     }
-    warnOfSplit(asked.statuses, session);
-    return exitCode;
+    var split = findSplit(asked.statuses, session);
+    split.ifPresent(session.terminal()::say);
+    return split.isPresent() ? CtlException.FAILED : exitCode;
   }
 
   /** A process that has not joined holds calls until they time out, so the others are asked too. */
@@ -152,14 +153,14 @@ public final class StatusCommand implements CtlCommand {
   }
 
   /** Doctor's probes are expensive, so they are sent only if the statuses leave a doubt. */
-  private static void warnOfSplit(Map<String, StatusResponse> statuses, Session session) {
-    if (SplitCluster.isPossible(statuses.values())) {
-      SplitCluster.of(EndpointProbe.ofAll(List.copyOf(statuses.keySet()), _ -> 0, session))
-          .map(
-              split ->
-                  "Warning: %s %s. %s".formatted(split.about(), split.problem(), split.advice()))
-          .ifPresent(session.terminal()::say);
+  private static Optional<String> findSplit(Map<String, StatusResponse> statuses, Session session) {
+    if (!SplitCluster.isPossible(statuses.values())) {
+      return Optional.empty();
     }
+    return SplitCluster.of(EndpointProbe.ofAll(List.copyOf(statuses.keySet()), _ -> 0, session))
+        .map(
+            split ->
+                "Warning: %s %s. %s".formatted(split.about(), split.problem(), split.advice()));
   }
 
   private static String bare(String url) {
@@ -189,7 +190,8 @@ public final class StatusCommand implements CtlCommand {
             .terminal()
             .say("Failed to get the status of endpoint " + endpoint + " (" + why + ")");
       }
-      overview.add(member, endpoint, why);
+      overview.add(
+          member, endpoint, asked.waiting.containsKey(endpoint) ? why : "no response: " + why);
     }
     if (likeEtcdctl) {
       session.printer().statuses(known);

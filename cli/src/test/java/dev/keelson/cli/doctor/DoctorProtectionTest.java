@@ -225,7 +225,9 @@ class DoctorProtectionTest {
       assertThat(cluster.awaitFinding(both, "cluster", "is split").level()).isEqualTo("ACT NOW");
 
       String patient = "status --command-timeout=30s ";
-      assertThat(Run.of(patient + both, Map.of()).said())
+      var status = Run.of(patient + both, Map.of());
+      assertThat(status.exitCode()).isOne();
+      assertThat(status.said())
           .contains("Warning: cluster is split", cluster.endpoint(1), cluster.endpoint(2));
       String twice = "--endpoints=%1$s,http://%1$s".formatted(cluster.endpoint(1));
       assertThat(Run.of(patient + twice, Map.of()).said()).doesNotContain("Warning");

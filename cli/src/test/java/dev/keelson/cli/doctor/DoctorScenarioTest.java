@@ -45,7 +45,7 @@ class DoctorScenarioTest {
           .untilAsserted(
               () ->
                   assertThat(Run.of("status --command-timeout=1s", cluster.environment()).said())
-                      .containsPattern("m1 .* WAITS FOR")
+                      .containsPattern("m1 +\\S+ +WAITS FOR")
                       .containsPattern("m3 .*no leader"));
 
       recover(cluster, finding, 3);

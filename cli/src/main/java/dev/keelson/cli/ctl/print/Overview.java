@@ -39,10 +39,10 @@ public final class Overview {
     rows.add(row);
   }
 
-  /** Adds a member that did not respond. */
+  /** Adds a member that returned no status. */
   public void add(Member member, String endpoint, String why) {
     String name = member.getName().isEmpty() ? Hex.id(member.getID()) : member.getName();
-    rows.add(List.of(name, endpoint, "no response: " + why));
+    rows.add(List.of(name, endpoint, why));
   }
 
   public void print() {
