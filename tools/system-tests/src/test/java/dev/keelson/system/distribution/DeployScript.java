@@ -3,6 +3,7 @@ package dev.keelson.system.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.keelson.member.testing.Members;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,11 +33,9 @@ record DeployScript(int exitCode, List<String> lines) {
     Path output = scratch.resolve(Path.of(name).getFileName() + ".log");
     var command = new ArrayList<>(List.of(ROOT.resolve(name).toString()));
     command.addAll(List.of(args));
-    var process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
+    var builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().putAll(Members.launcherVariables());
+    var process = builder.redirectOutput(output.toFile()).start();
     try {
       assertThat(process.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES)).as(name).isTrue();
     } finally {

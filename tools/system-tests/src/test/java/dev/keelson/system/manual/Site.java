@@ -69,7 +69,9 @@ final class Site implements AutoCloseable {
 
   TestProcess start(String script, Map<String, String> variables, Path directory) {
     Path log = root.resolve("command-" + processes.size() + ".log");
-    var process = new TestProcess(List.of("bash", "-c", script), variables, directory, log);
+    var all = new HashMap<>(Members.launcherVariables());
+    all.putAll(variables);
+    var process = new TestProcess(List.of("bash", "-c", script), all, directory, log);
     processes.add(process);
     process.start();
     return process;

@@ -1,11 +1,13 @@
 package dev.keelson.member.testing;
 
+import dev.keelson.testing.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,6 +22,13 @@ public final class Members {
   /** What a user runs: the native program if one is selected, or else the source tree's script. */
   public static Path launcher() {
     return Program.Keelson.nativeProgram().orElse(ROOT.resolve("keelson"));
+  }
+
+  /** Saves the CPU time of the C2 compiler in short tests. The extended tier uses the defaults. */
+  public static Map<String, String> launcherVariables() {
+    return Tier.isExtended() || Program.Keelson.nativeProgram().isPresent()
+        ? Map.of()
+        : Map.of("KEELSON_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
   }
 
   /**
