@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Chooses test classes and shards. Sourced by .ci/run, which sets $since to a commit or to nothing.
+# Chooses test classes and shards. Sourced by .ci/run.
 
 # These need containers or a bare system, and run in shards of their own.
 container_tests=(ComposeTest GuideTest KeelsonContainerTest ServiceConnectionTest)
@@ -30,7 +30,7 @@ extended_classes() {
   classes_using 'Tag\("extended"\)|Seeds\.of\(|\.sample\(|Tier\.' | grep -vE "/($separate)\.java"
 }
 
-# classes_of SHARD: the extended tier is divided by module, so that a change resets few shards.
+# classes_of SHARD: the extended tier is divided by module, so that each shard is short.
 classes_of() {
   local class part
   for class in $(extended_classes); do
@@ -46,25 +46,18 @@ classes_of() {
   done
 }
 
+# has_changed COMMIT PATH...: a change to the build or to CI counts as a change to every path.
 has_changed() {
-  [ -z "${since:-}" ] || ! git diff --quiet "$since" -- .ci pom.xml tools/build "$@"
+  ! git diff --quiet "$1" -- "${@:2}" .ci .mvn pom.xml tools/build ':!.ci/results.txt'
 }
 
-# The classes of the full tier. Tests of the tools and integrations whose paths have not changed are
-# left out, unless they are safety tests.
-full_classes() {
-  local unchanged='^$'
-  has_changed tools/bench tools/bench-extra || unchanged+='|^tools/bench'
-  has_changed integrations client common/api || unchanged+='|^integrations/spring-boot-starter/'
-  has_changed examples client || unchanged+='|^examples/'
-  test_classes | grep -vE "$unchanged|/ComposeScenarioTest"
-  test_classes | grep -E "$unchanged" | xargs -r grep -lE 'Tag\("safety"\)|extends \w+Contract' || true
-}
-
+# shards_of_changed_paths COMMIT: the shards that the changes since that commit need, besides the gate.
 shards_of_changed_paths() {
-  ! has_changed common/console || echo console-extended
-  ! has_changed deploy/helm cli/src/main/java/dev/keelson/cli/pod || echo helm
-  ! has_changed deploy/package deploy/package.sh cli/src/main/dist || echo packages
-  ! has_changed Dockerfile 'docker-compose*' deploy/compose.sh integrations/testcontainers || echo containers
-  ! has_changed examples/outside integrations/spring-boot-starter || echo libraries
+  ! has_changed "$1" raft storage || echo extended-core
+  ! has_changed "$1" common/console || echo console-extended
+  ! has_changed "$1" deploy/helm cli/src/main/java/dev/keelson/cli/pod || echo helm
+  ! has_changed "$1" deploy/package deploy/package.sh cli/src/main/dist || echo packages
+  ! has_changed "$1" Dockerfile 'docker-compose*' deploy/compose.sh integrations/testcontainers || echo containers
+  ! has_changed "$1" examples/outside integrations/spring-boot-starter || echo libraries
+  ! has_changed "$1" tools/native || printf '%s\n' native-{build,commands,members}
 }

@@ -4,13 +4,15 @@
 
 # shellcheck source=.ci/programs.sh
 . .ci/programs.sh
+# shellcheck source=.ci/steps.sh
+. .ci/steps.sh
+# shellcheck source=.ci/lanes.sh
+. .ci/lanes.sh
 
-process_modules='^(chaos-tests|tools/system-tests)/'
-
-commit_shards=(quick full-libraries full-processes console-and-compose)
+gate_shards=(quick full)
 # shellcheck disable=SC2034 # read by .ci/run
 mapfile -t all_shards < <(
-  printf '%s\n' "${commit_shards[@]}" extended-{core,server,clients,chaos,members,distribution}
+  printf '%s\n' "${gate_shards[@]}" extended-{core,server,clients,chaos,members,distribution}
   printf '%s\n' console-extended newest-etcd older-java libraries containers packages debian-12 debian-13 helm \
     helm-restores native-{build,commands,members,deployments,helm}
 )
@@ -20,34 +22,14 @@ shard() {
   case $1 in
     quick)
       rm -f cli/target/dist/complete
-      # The first modules compile on one core, so this work uses the other.
-      start_in_background lint_and_prepare
-      step 'compiler checks and quick tier' testing_all_modules ./dev test --checks -Dformat.skip -Dcheckstyle.skip \
-        -Dkeelson.tier=full -Dkeelson.strict=true
-      await_background
+      # Some modules compile on one core, so the linters use the other.
+      lane lint lint
+      lane build testing_all_modules ./dev test --checks -Dformat.skip -Dcheckstyle.skip \
+        -Dkeelson.tier=full -Dkeelson.strict=true "-Dkeelson.cpu.report=${cpu_report:-}"
+      await_lanes
       built=yes
-      step 'manual: site and links' ./dev docs --built
       ;;
-    full-libraries)
-      start_in_background released_programs
-      step 'full tier: libraries and commands' java_tests full 'full & !extended' \
-        "$(full_classes | grep -vE "$process_modules" | as_test_list)"
-      await_background
-      ;;
-    full-processes)
-      # With an empty build cache, the tutorial's command would time out.
-      step 'Go tutorial: build' env CGO_ENABLED=0 go build -C examples/first-client -o /dev/null .
-      # One Maven would test these modules in turn, although the chaos scenarios mostly wait.
-      start_in_background process_tests chaos-tests -Dtest.forks=1 -Dtest.compilers=1
-      process_tests tools/system-tests
-      await_background
-      ;;
-    console-and-compose)
-      # Not in parallel: Chromium aborts its requests when Docker adds a network interface.
-      step 'console: browser tests' common/console/check.sh test
-      step 'a chaos scenario in containers' with_docker java_tests full safety ComposeScenarioTest -Dkeelson.compose=true \
-        -Dtest.compilers=1
-      ;;
+    full) full_tier ;;
     extended-*)
       step "extended tier: ${1#*-}" java_tests extended 'any() | none()' "$(classes_of "$1" | as_test_list)"
       ;;
@@ -57,7 +39,10 @@ shard() {
       step 'Kubernetes API server with a hung disk' "$scripts/kubernetes-stall-test.sh"
       ;;
     older-java) step 'the client on an older JVM' older_java ;;
-    libraries) step 'all projects that use the libraries' all_projects ;;
+    libraries)
+      step 'all projects that use the libraries' all_projects
+      step 'API compatibility with all releases' "$scripts/api-compatibility.sh" --all
+      ;;
     containers)
       step 'container tests' with_docker java_tests extended extended "$(IFS=, && echo "${container_tests[*]:?}")" \
         -Dkeelson.compose=true
@@ -78,42 +63,11 @@ shard() {
   esac
 }
 
-# step NAME COMMAND...: exit code 77 means that the command has printed why it cannot run here.
-step() {
-  local name=$1 result=0 TIMEFORMAT="== $1: %0R s (CPU: %0U s user, %0S s system)"
-  shift
-  printf '\n== %s\n' "$name"
-  { time "$@" || result=$?; } 2>&1
-  count_exit_code "$result"
-  [[ $result =~ ^(0|77)$ ]] || printf '== %s FAILED\n' "$name"
-}
-
-count_exit_code() {
-  case $1 in
-    0) ;;
-    77) skipped_steps=$((skipped_steps + 1)) ;;
-    *) failed_steps=$((failed_steps + 1)) ;;
-  esac
-}
-
-# Runs a step in parallel with the next ones. await_background prints its output.
-start_in_background() {
-  background_log=$(mktemp)
-  (
-    "$@"
-    exit $((failed_steps ? 1 : skipped_steps ? 77 : 0))
-  ) >"$background_log" 2>&1 &
-  background=$!
-}
-
-await_background() {
-  wait "$background" || count_exit_code $?
-  cat "$background_log"
-  rm "$background_log"
-}
-
-lint_and_prepare() {
-  step 'Java format and Checkstyle' maven -q -N validate
+lint() {
+  # The build is longer, and must not wait for this work.
+  renice -n 19 -p "$BASHPID" >/dev/null
+  # Checkstyle's parser runs long enough to gain from the C2 compiler.
+  MAVEN_OPTS='-XX:+UseSerialGC -Xmn256m' step 'Java format and Checkstyle' maven -q -N validate
   step 'shell scripts' lint_scripts
   step 'hosted workflow' lint_workflows
   step 'console: lint and types' common/console/check.sh
@@ -123,8 +77,6 @@ lint_and_prepare() {
   step 'Go tutorial: format and vet' lint_go examples/first-client
   step 'Python tutorial: format, lint and types' lint_python examples/first-client
   step 'Rust: format and Clippy' lint_rust tools/bench/src/main/rust/tonic-client/Cargo.toml
-  # The shard that needs this download repeats it, and reports a failure.
-  [[ ${selected[*]:-} != *compose* ]] || nice deploy/compose.sh tree || true
 }
 
 lint_workflows() {
@@ -156,17 +108,6 @@ lint_rust() {
   cargo fmt --check --manifest-path "$1" && cargo clippy -q --locked --manifest-path "$1" --target-dir .keelson/tonic -- -D warnings
 }
 
-released_programs() {
-  step 'projects that use the libraries' "$scripts/outside-projects.sh" --built
-  step 'API compatibility' nice -n 19 "$scripts/api-compatibility.sh"
-}
-
-# process_tests MODULE [OPTION...]
-process_tests() {
-  step "full tier: $1" java_tests full 'full & !extended' "$(full_classes | grep "^$1/" | as_test_list)" \
-    -pl "$1" -am "-DtempDir=surefire-${1##*/}" "${@:2}"
-}
-
 require_build() {
   if [ -z "${built:-}" ]; then
     rm -f cli/target/dist/complete
@@ -195,8 +136,9 @@ testing_all_modules() {
 
 # java_tests TIER TAGS CLASSES [OPTION...]: tests the classes and the distribution that are built.
 java_tests() {
-  testing_all_modules maven test -T 2 -Dbuilt -Dsystem.tests.phase=test "-Dkeelson.tier=$1" "-Dtest.groups=$2" \
-    "-Dtest=$3" -Dsurefire.failIfNoSpecifiedTests=false "-Dsurefire.reportNameSuffix=$1" -Dkeelson.strict=true "${@:4}"
+  testing_all_modules maven test -T "${threads:-2}" -Dbuilt -Dsystem.tests.phase=test "-Dkeelson.tier=$1" "-Dtest.groups=$2" \
+    "-Dtest=$3" -Dsurefire.failIfNoSpecifiedTests=false "-Dsurefire.reportNameSuffix=$1" -Dkeelson.strict=true \
+    "-Dkeelson.cpu.report=${cpu_report:-}" "${@:4}"
 }
 
 # Every commit is compared with Debian's etcd, which is older than the version that Keelson implements.
@@ -234,16 +176,16 @@ with_docker() {
 
 # Builds the program once for all shards that test the same sources.
 require_native_program() {
-  local stamp=target/package/keelson-native-product
+  local stamp=target/package/keelson-native-commit
   [ "$(uname -m)" = x86_64 ] || { echo 'skipped: the native program needs x86_64' && return 77; }
-  [ -z "${product:-}" ] || [ "$(cat "$stamp" 2>/dev/null)" != "$(hash_of_inputs native-build)" ] || return 0
+  [ ! -s "$stamp" ] || [ -z "${commit:-}" ] || has_changed "$(<"$stamp")" . || return 0
   rm -f "$stamp"
   (require cc zlib unzip) || return
   local result=0 build=(./dev package --native --public-cas built)
   with_docker "${build[@]}" || result=$?
   # Without Docker, the package has no image.
   if [ "$result" -eq 77 ]; then "${build[@]}" || return; elif [ "$result" -ne 0 ]; then return "$result"; fi
-  echo "${product:+$(hash_of_inputs native-build)}" >"$stamp"
+  printf %s "${commit:-}" >"$stamp"
 }
 
 native_tests() {

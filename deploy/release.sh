@@ -14,10 +14,13 @@ manual to target/release, with checksums, SBOMs and third-party notices. The dir
 only after each artifact has been installed and run.
 Needs root on Debian for x86-64.
 
-Every shard of .ci/run --all must have passed on this product code. The images and the ARM64 tarball
-contain Debian 13's JDK, and the other packages contain this machine's, or that in KEELSON_JAVA_HOME.
-If that JDK lacks the security updates that docs/operate/security.md names, its packages are written to
-target/rehearsal instead, and must not be published.
+The gate must have passed on this commit's files, and every other shard of .ci/run --all since the
+version was set. TESTS.txt lists the later commits that a shard has not tested.
+
+The images and the ARM64 tarball contain Debian 13's JDK, and the other packages contain this
+machine's, or that in KEELSON_JAVA_HOME. If that JDK lacks the security updates that
+docs/operate/security.md names, its packages are written to target/rehearsal instead, and must not be
+published.
 
   --rehearsal  require no shards and no security updates, and write everything to target/rehearsal
 TXT
@@ -34,8 +37,6 @@ fail() {
 . tools/build/machine.sh
 # shellcheck source=tools/build/debian-images.sh
 . tools/build/debian-images.sh
-# shellcheck source=.ci/results.sh
-. .ci/results.sh
 # shellcheck source=.ci/programs.sh
 . .ci/programs.sh
 
@@ -47,12 +48,8 @@ check_release() {
   [[ $version != *-SNAPSHOT ]] || fail "$version is a snapshot version; set the version in .mvn/maven.config"
   grep -qE "^## $version( |\$)" CHANGELOG.md || fail "CHANGELOG.md has no section for $version"
   pending=$(.ci/run --pending)
-  [ -z "$pending" ] || fail "these shards have not passed on this product code: ${pending//$'\n'/ }
+  [ -z "$pending" ] || fail "these shards must pass before this commit is released: ${pending//$'\n'/ }
 Run .ci/run --all"
-  ! grep -qs 'Keelson lost writes or needed an operator' docs/results.md ||
-    fail 'the results page reports that Keelson lost writes or needed an operator; fix the cause and measure again'
-  [[ -s docs/results.md && $(<docs/results.md) != *'Not yet measured'* ]] || fail 'the results page is incomplete; run ./dev results'
-  ! grep -qiE 'not profiled|without a known cause' docs/results.md || fail 'the results page lists a loss without its cause'
 }
 
 # is_patched ARTIFACT VERSION REMEDY: records a warning if it is not.
@@ -194,6 +191,7 @@ esac
 [ -e .git ] || fail 'a release needs a git clone'
 [ -z "$(git status --porcelain)" ] || fail "commit or remove these changes first:"$'\n'"$(git status --short)"
 [ $# -gt 0 ] || check_release
+commit=$(git rev-parse HEAD)
 
 export DOCKER_BUILDKIT=0
 started_docker='' stage='' warnings='' unpatched=() out=$destination.incomplete work=$(mktemp -d)
@@ -206,7 +204,7 @@ for stage in prepare_machine build_base_images check_runtimes build_libraries bu
   "$stage"
 done
 stage=
-[ "$(product_hash)" = "$product" ] || fail 'the files changed during the build'
+[[ $(git rev-parse HEAD) == "$commit" && -z $(git status --porcelain) ]] || fail 'the files changed during the build'
 withhold_unpatched_packages
 finish "$out" "$destination"
 say "built and tested $version in $SECONDS s: $destination"

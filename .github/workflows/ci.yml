@@ -22,7 +22,7 @@ jobs:
       - id: list
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         shell: bash
-        run: .ci/run --list | jq -Rnr '"all=\([inputs | "--shard " + split(" ")[0]])"' >>"$GITHUB_OUTPUT"
+        run: .ci/run --list | jq -Rnr '"all=\([inputs | select(startswith(" ") | not) | "--shard " + split(" ")[0]])"' >>"$GITHUB_OUTPUT"
 
   # A commit runs .ci/run without arguments. The nightly run has one job for each shard of .ci/run --all.
   test:

@@ -49,6 +49,13 @@ class PagesTest {
     assertThat(named).isEmpty();
   }
 
+  /** {@code ./dev results} writes this warning, whose cause must be fixed. */
+  @Test
+  void resultsReportNoLostWrites() {
+    assertThat(text(ROOT.resolve("docs/results.md")))
+        .doesNotContain("Keelson lost writes or needed an operator");
+  }
+
   private static boolean leadsSomewhere(Path page, String path, String heading) {
     Path target = path.isEmpty() ? page : page.resolveSibling(path);
     return Files.exists(target) && (heading.isEmpty() || headings(target).contains(heading));

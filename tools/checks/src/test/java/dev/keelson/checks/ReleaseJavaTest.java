@@ -21,11 +21,11 @@ class ReleaseJavaTest {
       """
       tar -c -C "$ROOT" .ci .gitignore .mvn deploy/release.sh tools/build \\
         server/src/main/java/dev/keelson/server/support/JavaRuntime.java | tar -x
-      mkdir -p docs jdk tools/native
+      mkdir -p jdk tools/native
       echo -Drevision=1.0.0 >.mvn/maven.config
-      echo '## 1.0.0' | tee docs/results.md >CHANGELOG.md
+      echo '## 1.0.0' >CHANGELOG.md
       echo 'JAVA_VERSION="%s"' >jdk/release
-      echo : >.ci/run
+      echo '[ $1 != --list ] || echo not tested: a late fix' >.ci/run
       echo "echo '%s'" >tools/native/build
       chmod -R +x tools
       cat >stubs <<'END'
@@ -89,6 +89,9 @@ class ReleaseJavaTest {
         .as(output)
         .containsExactlyInAnyOrderElementsOf(
             output.contains("failed to") ? List.of() : parts.get(false));
+    if (!parts.get(true).isEmpty()) {
+      assertThat(clone.resolve("target/release/TESTS.txt")).content().contains("a late fix");
+    }
   }
 
   private List<String> packagesIn(String directory) throws Exception {
