@@ -57,7 +57,11 @@
     <test.compilers>1</test.compilers>
     <!-- Saves CPU time, especially in a virtual machine. Only Linux has this option. -->
     <huge.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</huge.pages>
-    <test.jvm.args>-Xmx1g ${huge.pages} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilers} -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=128m --enable-native-access=ALL-UNNAMED</test.jvm.args>
+    <!-- As in member.jvm, this halves the work of the C2 compiler. -->
+    <less.inlining>-XX:MaxInlineLevel=6 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:LoopUnrollLimit=8</less.inlining>
+    <test.jvm.args>-Xmx1g ${huge.pages} ${less.inlining} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilers} -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=128m --enable-native-access=ALL-UNNAMED</test.jvm.args>
+    <!-- A pattern of further source paths that Error Prone skips; see .ci/selection.sh. -->
+    <errorprone.excluded>none</errorprone.excluded>
     <!-- Higher in modules whose tests mostly wait for elections, leases and processes. -->
     <test.forks>1</test.forks>
     <!-- A JUnit tag expression that selects the test tier; see docs/CONTRIBUTING.md. -->
@@ -758,7 +762,7 @@
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>-Xlint:all,-processing</arg>
                 <arg>-Werror</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:AnnotateFormatMethod:OFF -Xep:MissingSummary:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*|${errorprone.excluded} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:AnnotateFormatMethod:OFF -Xep:MissingSummary:OFF</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -46,6 +46,17 @@ classes_of() {
   done
 }
 
+# Prints a pattern of the test sources that have not changed since the newest release, if they passed
+# the same Error Prone there. It takes most of the compiler's time. Product code is always checked.
+released_test_sources() {
+  local release changed
+  release=$(awk 'END { print $1 }' tools/system-tests/released/releases.txt)
+  git diff --quiet -G'<(errorprone|nullaway)\.version>' "$release" -- pom.xml 2>/dev/null || { echo none && return; }
+  changed=$({ git diff --name-only "$release" && git ls-files -o --exclude-standard; } |
+    sed -n 's,.*/src/test/java/.*/\(.*\)\.java$,\1,p' | paste -sd'|')
+  echo ".*/src/test/java/(?!.*/($changed)[.]java).*"
+}
+
 # has_changed COMMIT PATH...: a change to the build or to CI counts as a change to every path.
 has_changed() {
   ! git diff --quiet "$1" -- "${@:2}" .ci .mvn pom.xml tools/build ':!.ci/results.txt'

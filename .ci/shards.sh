@@ -25,7 +25,8 @@ shard() {
       # Some modules compile on one core, so the linters use the other.
       lane lint lint
       lane build testing_all_modules ./dev test --checks -Dformat.skip -Dcheckstyle.skip \
-        -Dkeelson.tier=full -Dkeelson.strict=true "-Dkeelson.cpu.report=${cpu_report:-}"
+        -Dkeelson.tier=full -Dkeelson.strict=true "-Dkeelson.cpu.report=${cpu_report:-}" \
+        "-Derrorprone.excluded=$(released_test_sources)"
       await_lanes
       built=yes
       ;;
