@@ -22,7 +22,7 @@ deployment_tests() {
 }
 
 server_tests() {
-  step 'server' group_tests server 2
+  step 'server and integrations' group_tests server 2
   step 'projects that use the libraries' "${scripts:?}/outside-projects.sh" --built
   step 'API compatibility' "$scripts/api-compatibility.sh"
   step 'manual: site and links' ./dev docs --built
@@ -39,8 +39,8 @@ classes_of_group() {
   for class in $(test_classes); do
     case $class in
       */ComposeScenarioTest.java) group=compose ;;
-      server/*) group=server ;;
-      cli/* | client/* | integrations/* | examples/*) group=clients ;;
+      server/* | integrations/*) group=server ;;
+      cli/* | client/* | examples/*) group=clients ;;
       chaos-tests/* | tools/system-tests/*/processes/*) group=members ;;
       tools/system-tests/*) group=distribution ;;
       *) group=core ;;
