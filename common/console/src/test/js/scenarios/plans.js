@@ -184,4 +184,23 @@ export const scenarios = {
     await page.getByRole('heading', { name: 'All leases' }).waitFor();
     await page.close();
   },
+
+  async 'a new tab accepts credentials that arrive late'({ tab }) {
+    await tab.go('#overview');
+    await tab.page.evaluate(() => {
+      const send = BroadcastChannel.prototype.postMessage;
+      window.held = new Promise((resolve) => {
+        BroadcastChannel.prototype.postMessage = function (message) {
+          BroadcastChannel.prototype.postMessage = send;
+          resolve({ send: () => send.call(this, message) });
+        };
+      });
+    });
+    const link = tab.role('navigation').getByRole('link', { name: 'Leases' });
+    const [page] = await Promise.all([tab.page.context().waitForEvent('page'), link.click({ modifiers: ['Control'] })]);
+    await page.getByLabel('Password', { exact: true }).waitFor();
+    await tab.page.evaluate(async () => (await window.held).send());
+    await page.getByRole('heading', { name: 'All leases' }).waitFor();
+    await page.close();
+  },
 };

@@ -11,7 +11,22 @@ let offeredUntil = 0;
 /** @param {MouseEvent} event */
 function offer(event) {
   const opensTab = event.type !== 'click' || event.ctrlKey || event.metaKey || event.shiftKey;
-  if (opensTab && event.target instanceof Element && event.target.closest('a[href^="#"]')) offeredUntil = performance.now() + OFFER_MILLIS;
+  if (opensTab && event.target instanceof Element && event.target.closest('a[href^="#"]')) offeredUntil = Date.now() + OFFER_MILLIS;
+}
+
+const hasCredentials = () => NAMES.some((name) => sessionStorage.getItem(name));
+
+/** Asks for credentials, and stores them unless the user has signed in since. @returns {Promise<boolean>} whether any were stored */
+async function receive() {
+  const openedAt = Date.now() - performance.now();
+  /** @type {(string | null)[]} */
+  const values = await new Promise((resolve) => {
+    channel.addEventListener('message', ({ data }) => data.openedAt === openedAt && data.values && resolve(data.values));
+    channel.postMessage({ openedAt });
+  });
+  if (hasCredentials()) return false;
+  for (const [index, name] of NAMES.entries()) if (values[index]) sessionStorage.setItem(name, values[index]);
+  return hasCredentials();
 }
 
 /** Call this before the first request. */
@@ -20,14 +35,14 @@ export async function shareCredentials() {
   const isNew = !sessionStorage.getItem('opened') && location.hash !== '';
   sessionStorage.setItem('opened', 'true');
   channel.addEventListener('message', ({ data }) => {
-    if (data === 'ask' && performance.now() < offeredUntil) channel.postMessage(NAMES.map((name) => sessionStorage.getItem(name)));
+    // By the time at which the tab was opened, because it can take long to load.
+    if (!data.values && data.openedAt < offeredUntil) {
+      channel.postMessage({ ...data, values: NAMES.map((name) => sessionStorage.getItem(name)) });
+    }
   });
-  if (!isNew || NAMES.some((name) => sessionStorage.getItem(name))) return;
-  /** @type {(string | null)[]} */
-  const values = await new Promise((resolve) => {
-    channel.addEventListener('message', ({ data }) => Array.isArray(data) && resolve(data));
-    channel.postMessage('ask');
-    setTimeout(resolve, WAIT_MILLIS, []);
-  });
-  for (const [index, name] of NAMES.entries()) if (values[index]) sessionStorage.setItem(name, values[index]);
+  if (!isNew || hasCredentials()) return;
+  const received = receive();
+  const isLate = await Promise.race([received.then(() => false), new Promise((resolve) => setTimeout(resolve, WAIT_MILLIS, true))]);
+  // There may be no offer, so the page does not wait any longer.
+  if (isLate) received.then((isStored) => isStored && location.reload());
 }
