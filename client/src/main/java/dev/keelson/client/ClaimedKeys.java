@@ -94,14 +94,31 @@ final class ClaimedKeys {
     if (released.size() > MAX_RELEASED) {
       released.remove(released.keySet().iterator().next());
     }
-    Txn own = Txn.when(key).leaseIs(lease.id()).and(key).createRevisionIsLess(token + 1);
-    Txn deletion = (value == null ? own : own.and(key).valueIs(value)).then(Delete.key(key));
     var kv = new Kv(owner, new Requests(Namespace.NONE, owner.config().timing().call()));
-    // Without a token, a late duplicate could delete the key of the next claim.
-    Runnable delete = value == null ? () -> kv.runRepeatable(deletion) : () -> kv.run(deletion);
+    Runnable delete =
+        token == UNKNOWN_TOKEN ? () -> findAndDelete(kv, key, value) : () -> delete(kv, key, token);
     var removal = owner.background().retry(() -> "delete " + key, delete, () -> !lease.hasEnded());
     removals.put(key, removal);
     return removal;
+  }
+
+  private void delete(Kv kv, Bytes key, long token) {
+    Txn own = Txn.when(key).leaseIs(lease.id()).and(key).createRevisionIsLess(token + 1);
+    TxnResult unused = kv.runRepeatable(own.then(Delete.key(key)));
+  }
+
+  /** A deletion without a token could be applied late, and delete the key of the next claim. */
+  private void findAndDelete(Kv kv, Bytes key, @Nullable Bytes value) {
+    Get get = Get.key(key);
+    // A write that changes nothing, because a read could overtake the creation of the key.
+    TxnResult result = kv.runRepeatable(Txn.when(key).isAbsent().then(Delete.key(key)).orElse(get));
+    if (!result.succeeded()) {
+      result
+          .of(get)
+          .first()
+          .filter(found -> value == null || found.value().equals(value))
+          .ifPresent(found -> delete(kv, key, found.createRevision()));
+    }
   }
 
   /** Removes the released keys that exist again. Called when a restore may have happened. */

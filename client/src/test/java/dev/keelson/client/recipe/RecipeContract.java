@@ -7,15 +7,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.keelson.api.etcdserverpb.KVGrpc;
+import dev.keelson.api.etcdserverpb.TxnRequest;
+import dev.keelson.api.etcdserverpb.TxnResponse;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.client.Background;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Codec;
 import dev.keelson.client.Contract;
+import dev.keelson.client.Delete;
 import dev.keelson.client.Get;
+import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeptLease;
 import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.Put;
+import dev.keelson.client.ScriptedMember;
 import dev.keelson.client.Txn;
+import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -197,6 +205,61 @@ abstract class RecipeContract extends Contract {
       other.close();
 
       assertThatThrownBy(() -> result(waiting)).hasCauseInstanceOf(OwnershipLostException.class);
+    }
+  }
+
+  @Test
+  @Tag("safety")
+  @Tag("LK-mutex")
+  void waiterWhoseKeyWasCreatedAgainDoesNotWin() throws Exception {
+    try (KeptLease one = session();
+        KeptLease other = session()) {
+      Ownership first = new FencedMutex(client, one, "m").lock();
+      var waiting = start(() -> new Election(client, "m").campaign(other, Bytes.EMPTY));
+      awaitKeys("m/", 2);
+      String key = "m/" + Long.toHexString(other.id());
+
+      var unused = client.kv().run(Delete.key(key));
+      var unusedToo = client.kv().run(Put.of(key, "").withLease(other.id()));
+      first.close();
+
+      assertThatThrownBy(() -> result(waiting)).hasCauseInstanceOf(OwnershipLostException.class);
+    }
+  }
+
+  /** A member can apply a request long after the client has sent it again to another one. */
+  @Test
+  @Tag("safety")
+  @Tag("LK-mutex")
+  void lateWithdrawalDoesNotDeleteTheNextCandidacy() throws Exception {
+    var withdrawals = new CopyOnWriteArrayList<TxnRequest>();
+    var losesResponseToCreation =
+        new KVGrpc.KVImplBase() {
+          @Override
+          public void txn(TxnRequest request, StreamObserver<TxnResponse> responses) {
+            TxnResponse response = root().raw().change(KVGrpc.getTxnMethod(), request).join();
+            if (request.getSuccess(0).hasRequestPut()) {
+              responses.onError(ScriptedMember.failure(EtcdError.TIMEOUT));
+            } else {
+              withdrawals.add(request);
+              responses.onNext(response);
+              responses.onCompleted();
+            }
+          }
+        };
+    Bytes value = Bytes.of("me");
+    try (var member = new ScriptedMember(losesResponseToCreation);
+        var unlucky = KeelsonClient.connect(member.endpoint());
+        KeptLease session = root().leases().keep(ofSeconds(60))) {
+      assertThat(new Election(unlucky, "late").tryCampaign(session, value, ZERO)).isEmpty();
+      var election = new Election(root(), "late");
+      try (Leadership leadership = election.campaign(session, value)) {
+        assertThat(withdrawals).isNotEmpty();
+        withdrawals.forEach(late -> root().raw().change(KVGrpc.getTxnMethod(), late).join());
+
+        assertThat(election.leader().map(Election.Leader::token))
+            .contains(leadership.ownership().token());
+      }
     }
   }
 
