@@ -41,6 +41,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Locks and elections on one whole member. */
 @Tag("full")
@@ -335,6 +337,92 @@ class LockScenarioTest {
     assertThat(waiting.cancel(true)).isTrue();
 
     await().atMost(PATIENCE).until(() -> find("e/2").isEmpty());
+  }
+
+  /** The two calls that wait in a queue, both under the name "e". */
+  enum Kind {
+    LOCK,
+    CAMPAIGN
+  }
+
+  private Future<?> call(Kind kind, long lease) {
+    return kind == Kind.LOCK
+        ? LockGrpc.newFutureStub(client.channel()).lock(lockRequest("e", lease))
+        : ElectionGrpc.newFutureStub(client.channel()).campaign(candidacy(lease, "value"));
+  }
+
+  /** Returns once the call has created the key of its lease, or has taken it over. */
+  private Future<?> queue(Kind kind, long lease) {
+    var before = find("e/" + lease);
+    var call = call(kind, lease);
+    await().atMost(PATIENCE).until(() -> !find("e/" + lease).equals(before));
+    return call;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("safety")
+  @Tag("K4")
+  @Tag("LK-mutex")
+  void waiterWithoutItsOriginalKeyDoesNotWin(Kind kind) throws Exception {
+    queue(kind, 1).get(60, TimeUnit.SECONDS);
+    var expired = queue(kind, 2);
+    var replaced = queue(kind, 3);
+    var next = queue(kind, 4);
+    revoke(2);
+    unlock("e/3");
+    var behind = queue(kind, 3);
+
+    revoke(1);
+
+    for (var lost : List.of(expired, replaced)) {
+      assertThatThrownBy(() -> lost.get(60, TimeUnit.SECONDS))
+          .hasMessageContaining("UNKNOWN")
+          .hasMessageEndingWith(": session is expired");
+    }
+    next.get(60, TimeUnit.SECONDS);
+    assertThat(behind).isNotDone();
+    revoke(4);
+    behind.get(60, TimeUnit.SECONDS);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("safety")
+  @Tag("K10")
+  void immediateRetrySucceeds(Kind kind) throws Exception {
+    for (int round = 0; round < 10; round++) {
+      lock("e", 1);
+      var canceled = queue(kind, 2);
+      var before = find("e/2");
+
+      var retry = call(kind, 2);
+      canceled.cancel(true);
+
+      await()
+          .atMost(PATIENCE)
+          .until(() -> find("e/2"), now -> !now.isEmpty() && !now.equals(before));
+      unlock("e/1");
+      retry.get(60, TimeUnit.SECONDS);
+      assertThat(leader().getLease()).isEqualTo(2);
+      unlock("e/2");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("K6")
+  @Tag("K10")
+  void canceledRetryRemovesTheKey(Kind kind) {
+    lock("e", 1);
+    var unnoticed = queue(kind, 2);
+
+    queue(kind, 2).cancel(true);
+
+    await().atMost(PATIENCE).until(() -> find("e/2").isEmpty());
+    unlock("e/1");
+    assertThatThrownBy(() -> unnoticed.get(60, TimeUnit.SECONDS))
+        .hasMessageEndingWith(": session is expired");
   }
 
   @Test

@@ -126,8 +126,7 @@ public final class ClientServices implements AutoCloseable {
     var leases = new LeaseService(proposals, reads, access, space, member.leases(), headers);
     var standby = proposals.forStandby();
     var standbyLeases = new LeaseService(standby, reads, access, space, member.leases(), headers);
-    var sessions = new SessionLeases(leases);
-    var queues = member.leases().watch();
+    var queues = new Queues(kv, new SessionLeases(leases), member.leases().watch(), reads, headers);
     var logins = new Logins(replica, auth, headers, new LoginLog(member.clock()));
     int fragmentBytes = limits.maxRequestBytes() + FRAGMENT_BYTES;
     return Stream.of(
@@ -138,8 +137,8 @@ public final class ClientServices implements AutoCloseable {
         new QuotaService(proposals, reads, member.quotas(), epochMillis, headers).methods(),
         new BackupService(member.monitoring().backups(), headers).methods(),
         new TimelineService(reads, headers).methods(),
-        new LockService(kv, sessions, queues).methods(),
-        new ElectionService(kv, sessions, queues, reads, headers, access).methods(),
+        new LockService(queues).methods(),
+        new ElectionService(queues).methods(),
         new ClusterService(replica, member.members(), member.reconfiguration(), headers, access)
             .methods(),
         maintenance(member, limits, proposals, headers).methods(),

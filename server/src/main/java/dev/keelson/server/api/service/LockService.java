@@ -6,8 +6,7 @@ import static dev.keelson.server.api.call.Right.PARTS;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.DeleteRangeResponse;
-import dev.keelson.api.etcdserverpb.RangeRequest;
-import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.api.v3lockpb.LockGrpc;
@@ -18,18 +17,21 @@ import dev.keelson.api.v3lockpb.UnlockResponse;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.ApiMethod;
 import dev.keelson.server.api.call.CallContext;
+import dev.keelson.server.api.call.CallContext.Extent;
+import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
+import java.util.Optional;
 
-/** v3lockpb.Lock: locks of keys, leases and watches (K1 to K9). */
+/** v3lockpb.Lock: locks of keys, leases and watches (K1 to K11). */
 final class LockService {
-  private final KvService kv;
-  private final SessionLeases sessions;
-  private final KeyWatch watch;
+  private static final String KEY_LOST = "mutex: session is expired";
 
-  LockService(KvService kv, SessionLeases sessions, KeyWatch watch) {
-    this.kv = kv;
-    this.sessions = sessions;
-    this.watch = watch;
+  private final KvService kv;
+  private final Queues queues;
+
+  LockService(Queues queues) {
+    this.kv = queues.kv();
+    this.queues = queues;
   }
 
   List<ApiMethod<?, ?>> methods() {
@@ -39,80 +41,64 @@ final class LockService {
   }
 
   void lock(LockRequest request, CallContext call, Answer<LockResponse> answer) {
-    sessions.with(
-        request.getLease(),
+    queues.join(
+        new Queues.Request(request.getName(), request.getLease(), Optional.empty(), KEY_LOST),
         call,
         answer,
-        lease -> {
-          var key = QueueKeys.key(request.getName(), lease);
-          kv.txn(
-              QueueKeys.stand(QueueKeys.prefix(request.getName()), key, ByteString.EMPTY, lease),
-              call.detachedOnceProposed(), // K6: a cancelled call leaves no key behind
-              new UnknownErrors<TxnResponse>(
-                  response -> stand(request, key, response, call, answer), answer));
-        });
+        grant ->
+            answer.success(
+                LockResponse.newBuilder().setHeader(grant.granted()).setKey(grant.key()).build()));
   }
 
-  private void stand(
-      LockRequest request,
-      ByteString key,
-      TxnResponse response,
-      CallContext call,
-      Answer<LockResponse> answer) {
-    var position = QueuePosition.of(response);
-    var waiter =
-        new QueueWaiter(
-            kv,
-            watch,
-            call,
-            QueueKeys.prefix(request.getName()),
-            key,
-            position.createRevision(),
-            reached -> confirm(key, reached, call, answer),
-            answer);
-    if (!position.isFirst() || SessionLeases.isOfCall(request.getLease())) {
-      waiter.guard();
-    }
-    if (position.isFirst()) {
-      waiter.hold();
-      answer.success(LockResponse.newBuilder().setHeader(response.getHeader()).setKey(key).build());
-    } else {
-      waiter.await();
-    }
-  }
-
-  /** K4: while it waited, its lease may have ended. */
-  private void confirm(
-      ByteString key, QueueWaiter waiter, CallContext call, Answer<LockResponse> answer) {
-    kv.range(
-        RangeRequest.newBuilder().setKey(key).build(),
-        call,
-        new UnknownErrors<RangeResponse>(
-            found ->
-                call.resume(
-                    () -> {
-                      if (found.getKvsCount() == 0) {
-                        answer.fail(StatusCode.UNKNOWN, "mutex: session is expired");
-                      } else {
-                        waiter.hold();
-                        answer.success(
-                            LockResponse.newBuilder()
-                                .setHeader(found.getHeader())
-                                .setKey(key)
-                                .build());
-                      }
-                    }),
-            answer));
-  }
-
-  /** K7: deletes the key that is named, whichever client asks; a key that is gone is no error. */
+  /**
+   * K7: deletes the key that is named, whichever client asks; a key that is gone is no error.
+   *
+   * <p>K11: a deletion can be applied long after its caller has given up, retried and locked again
+   * with the same key. It therefore names the key's creation revision, which is read first.
+   */
   void unlock(UnlockRequest request, CallContext call, Answer<UnlockResponse> answer) {
-    kv.deleteRange(
-        DeleteRangeRequest.newBuilder().setKey(request.getKey()).build(),
-        call,
-        new UnknownErrors<DeleteRangeResponse>(
-            deleted ->
-                answer.success(UnlockResponse.newBuilder().setHeader(deleted.getHeader()).build()),
-            answer));
+    var key = request.getKey();
+    var unlocking = new Unlocking(kv, key, call, answer);
+    if (key.isEmpty()) {
+      unlocking.deleteAnyRevision();
+    } else {
+      queues.reads().begin(call, unlocking, () -> call.read(Extent.POINT, unlocking::read));
+    }
+  }
+
+  /** One Unlock call. Its steps are skipped once it is canceled. */
+  private record Unlocking(
+      KvService kv, ByteString key, CallContext call, Answer<UnlockResponse> answer)
+      implements Answer<TxnResponse> {
+    void read(ReadView view) {
+      var deletion = QueueKeys.leave(key, QueueKeys.createRevision(view, key));
+      call.resume(() -> kv.txn(deletion, call, this));
+    }
+
+    @Override
+    public void success(TxnResponse response) {
+      respond(response.getHeader());
+    }
+
+    @Override
+    public void fail(StatusCode code, String message) {
+      if (code == StatusCode.PERMISSION_DENIED) {
+        // The comparison needs the read permission. A user without it cannot lock again.
+        deleteAnyRevision();
+      } else {
+        new UnknownErrors<>(this::respond, answer).fail(code, message);
+      }
+    }
+
+    void deleteAnyRevision() {
+      kv.deleteRange(
+          DeleteRangeRequest.newBuilder().setKey(key).build(),
+          call,
+          new UnknownErrors<DeleteRangeResponse>(deleted -> respond(deleted.getHeader()), answer));
+    }
+
+    private void respond(ResponseHeader header) {
+      answer.success(UnlockResponse.newBuilder().setHeader(header).build());
+    }
   }
 }

@@ -10,9 +10,13 @@ import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.state.apply.WireBytes;
+import dev.keelson.server.state.apply.WireKeyValues;
 import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.KeyValue;
+import dev.keelson.storage.mvcc.RangeOutcome;
+import dev.keelson.storage.mvcc.ReadView;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -80,13 +84,53 @@ final class QueueKeys {
         .build();
   }
 
-  /** Leaves the line, if the place is this one still. */
+  /** Reads the newest state of a view. */
+  static List<KeyValue> read(ReadView view, RangeRequest range) {
+    if (!(view.range(WireKeyValues.queryOf(range)) instanceof RangeOutcome.Found found)) {
+      throw new IllegalStateException("failed to read the current revision");
+    }
+    return found.kvs();
+  }
+
+  /** 0 if the key does not exist. */
+  static long createRevision(ReadView view, ByteString key) {
+    var found = read(view, RangeRequest.newBuilder().setKey(key).setKeysOnly(true).build());
+    return found.isEmpty() ? 0 : found.getFirst().createRevision();
+  }
+
+  /** Deletes the key, unless it has been created again since. */
   static TxnRequest leave(ByteString key, long createRevision) {
     return TxnRequest.newBuilder()
         .addCompare(createdAt(key, createRevision))
-        .addSuccess(
-            RequestOp.newBuilder()
-                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)))
+        .addSuccess(delete(key))
+        .build();
+  }
+
+  /**
+   * K6: deletes the key of a waiter that has given up, however late this is applied. Another call
+   * with the same lease may rely on the key if it has written the key, or if no older key is left.
+   */
+  static TxnRequest withdraw(
+      ByteString prefix, ByteString key, long createRevision, long modRevision) {
+    var noOlderKey =
+        createdAt(prefix, createRevision - 1).toBuilder()
+            .setRangeEnd(end(prefix))
+            .setResult(Compare.CompareResult.GREATER);
+    var unlessFirst = TxnRequest.newBuilder().addCompare(noOlderKey).addFailure(delete(key));
+    return TxnRequest.newBuilder()
+        .addCompare(modifiedAt(key, modRevision))
+        .addSuccess(RequestOp.newBuilder().setRequestTxn(unlessFirst))
+        .build();
+  }
+
+  /** K10: writes an unchanged key again, which voids the {@link #withdraw} of earlier calls. */
+  static TxnRequest takeOver(
+      ByteString key, long modRevision, Optional<ByteString> value, long lease) {
+    var put = PutRequest.newBuilder().setKey(key).setLease(lease).setIgnoreValue(value.isEmpty());
+    value.ifPresent(put::setValue);
+    return TxnRequest.newBuilder()
+        .addCompare(modifiedAt(key, modRevision))
+        .addSuccess(RequestOp.newBuilder().setRequestPut(put))
         .build();
   }
 
@@ -107,6 +151,20 @@ final class QueueKeys {
         .setResult(Compare.CompareResult.EQUAL)
         .setCreateRevision(revision)
         .build();
+  }
+
+  private static Compare modifiedAt(ByteString key, long revision) {
+    return Compare.newBuilder()
+        .setKey(key)
+        .setTarget(Compare.CompareTarget.MOD)
+        .setResult(Compare.CompareResult.EQUAL)
+        .setModRevision(revision)
+        .build();
+  }
+
+  private static RequestOp delete(ByteString key) {
+    var delete = DeleteRangeRequest.newBuilder().setKey(key);
+    return RequestOp.newBuilder().setRequestDeleteRange(delete).build();
   }
 
   private static RequestOp range(RangeRequest range) {

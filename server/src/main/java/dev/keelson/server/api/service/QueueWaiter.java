@@ -1,83 +1,131 @@
 package dev.keelson.server.api.service;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.ResponseHeader;
+import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.TxnResponse;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.CallContext;
 import dev.keelson.server.api.call.CallContext.Extent;
 import dev.keelson.server.api.call.Permit;
 import dev.keelson.server.state.apply.WireBytes;
-import dev.keelson.server.state.apply.WireKeyValues;
 import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyValue;
-import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A client's place in line while it waits: from the moment that its key stands until no older key
- * is left (K4). A client that goes away while it waits takes its key with it (K6, E3). Everything
- * here happens on the call's own thread.
+ * One Lock or Campaign call, from the creation of its key until no older key is left (K4).
+ * Everything here happens on the call's own thread.
+ *
+ * <p>Calls with the same lease share a key. The call that has written it last withdraws it if its
+ * client gives up (K6, K10).
  */
 final class QueueWaiter {
+  private static final long CONFIRM_RETRY_MILLIS = 100;
+
+  private final Queues queues;
   private final KvService kv;
-  private final KeyWatch watch;
+  private final Queues.Request request;
+  private final long lease;
   private final CallContext call;
+  private final Answer<?> answer;
+  private final Consumer<Queues.Grant> granted;
   private final ByteString prefix;
   private final ByteString key;
-  private final long createRevision;
-  private final Consumer<QueueWaiter> reached;
-  private final Answer<?> answer;
   private final Permit permit;
+  private ResponseHeader joined = ResponseHeader.getDefaultInstance();
+  private long createRevision;
   private Optional<KeyWatch.Registration> following = Optional.empty();
   private boolean provisional = true;
   private long followedKeyBytes;
 
-  /**
-   * A place that is taken in the log.
-   *
-   * @param reached runs once the place is the first; what follows says {@link #hold}
-   * @param answer is told if the place cannot be waited for
-   */
   QueueWaiter(
-      KvService kv,
-      KeyWatch watch,
+      Queues queues,
+      Queues.Request request,
+      long lease,
       CallContext call,
-      ByteString prefix,
-      ByteString key,
-      long createRevision,
-      Consumer<QueueWaiter> reached,
-      Answer<?> answer) {
-    this.kv = kv;
-    this.watch = watch;
+      Answer<?> answer,
+      Consumer<Queues.Grant> granted) {
+    this.queues = queues;
+    this.kv = queues.kv();
+    this.request = request;
+    this.lease = lease;
     this.call = call;
-    this.prefix = prefix;
-    this.key = key;
-    this.createRevision = createRevision;
-    this.reached = reached;
     this.answer = answer;
+    this.granted = granted;
+    this.prefix = QueueKeys.prefix(request.name());
+    this.key = QueueKeys.key(request.name(), lease);
     this.permit = new Permit(kv.access(), () -> call.resume(this::isPermitted));
   }
 
-  /** The client is told now that it has the place: from here on it is the client's to give up. */
-  void hold() {
-    provisional = false;
+  void join() {
+    var value = request.value().orElse(ByteString.EMPTY);
+    write(QueueKeys.stand(prefix, key, value, lease), this::joined);
   }
 
-  /** A call that ends before {@link #hold} takes the place back (K6, E3). */
-  void guard() {
-    call.whenOver(this::leave);
+  /** Continues even if the call is canceled during the write, so that the key can be withdrawn. */
+  private void write(TxnRequest txn, Consumer<TxnResponse> then) {
+    if (!call.isCancelled()) {
+      kv.txn(txn, call.detachedOnceProposed(), new UnknownErrors<>(then, answer));
+    }
+  }
+
+  private void joined(TxnResponse response) {
+    var position = QueuePosition.of(response);
+    // The callbacks must not capture the response or the position, which contain stored values.
+    joined = response.getHeader();
+    createRevision = position.createRevision();
+    boolean isFirst = position.isFirst();
+    if (position.found().isEmpty()) {
+      wrote(createRevision, isFirst);
+      return;
+    }
+    var found = position.found().get();
+    if (isFirst && request.value().map(found.getValue()::equals).orElse(true)) {
+      grant(joined);
+      return;
+    }
+    write(
+        QueueKeys.takeOver(key, found.getModRevision(), request.value(), lease),
+        taken -> {
+          if (taken.getSucceeded()) {
+            wrote(taken.getHeader().getRevision(), isFirst);
+          } else {
+            join(); // another call has withdrawn or written the key
+          }
+        });
+  }
+
+  private void wrote(long modRevision, boolean isFirst) {
+    if (SessionLeases.isOfCall(request.lease())) {
+      call.whenOver(() -> leave(QueueKeys.leave(key, createRevision)));
+    } else if (!isFirst) {
+      call.whenOver(() -> leave(QueueKeys.withdraw(prefix, key, createRevision, modRevision)));
+    }
+    if (isFirst) {
+      grant(joined);
+    } else {
+      await();
+    }
+  }
+
+  /** From here on, only the client or the end of its lease deletes the key. */
+  private void grant(ResponseHeader header) {
+    provisional = false;
+    granted.accept(new Queues.Grant(key, createRevision, lease, joined, header));
   }
 
   /**
    * What this store shows is enough: our own key is in it, so every older one was, and a key that
    * is gone stays gone.
    */
-  void await() {
+  private void await() {
     kv.access().identify(call, new UnknownErrors<>(unused -> {}, answer), this::await);
   }
 
@@ -108,21 +156,49 @@ final class QueueWaiter {
   }
 
   private void look(ReadView view) {
-    var query = WireKeyValues.queryOf(QueueKeys.justBefore(prefix, createRevision));
-    if (!(view.range(query) instanceof RangeOutcome.Found found)) {
-      throw new IllegalStateException("failed to read the current revision");
-    }
     long revision = view.revision();
-    var older = found.kvs();
+    var older = QueueKeys.read(view, QueueKeys.justBefore(prefix, createRevision));
     call.resume(
         () -> {
           if (!isPermitted()) {
             return;
           }
           if (older.isEmpty()) {
-            reached.accept(this);
+            confirm();
           } else {
             follow(older.getFirst(), revision + 1);
+          }
+        });
+  }
+
+  /**
+   * K4: during the wait, the key may have been deleted, and even created again behind others. The
+   * read waits for a leader and ignores an expired token, because after an error the client would
+   * own the key without knowing it.
+   */
+  private void confirm() {
+    if (provisional) {
+      queues
+          .reads()
+          .begin(
+              call,
+              (EtcdError unused) -> call.resumeAfter(CONFIRM_RETRY_MILLIS, this::confirm),
+              () -> call.resume(() -> call.read(Extent.POINT, this::confirm)));
+    }
+  }
+
+  private void confirm(ReadView view) {
+    var header = queues.headers().at(view.revision());
+    boolean isSameKey = QueueKeys.createRevision(view, key) == createRevision;
+    call.resume(
+        () -> {
+          if (!provisional || !isPermitted()) {
+            return;
+          }
+          if (isSameKey) {
+            grant(header);
+          } else {
+            answer.fail(StatusCode.UNKNOWN, request.keyLost());
           }
         });
   }
@@ -134,7 +210,8 @@ final class QueueWaiter {
       call.charge(older.key().length() - followedKeyBytes);
       followedKeyBytes = older.key().length();
       following =
-          Optional.of(watch.follow(call, QueueKeys.rangeOf(older), fromRevision, new Leaving()));
+          Optional.of(
+              queues.watch().follow(call, QueueKeys.rangeOf(older), fromRevision, new Leaving()));
     }
   }
 
@@ -148,12 +225,12 @@ final class QueueWaiter {
     following = Optional.empty();
   }
 
-  private void leave() {
+  private void leave(TxnRequest deletion) {
     permit.close();
     unfollow();
     if (provisional) {
       provisional = false;
-      kv.retract(QueueKeys.leave(key, createRevision), call.detached(), new Dropped());
+      kv.retract(deletion, call.detached(), new Dropped());
     }
   }
 

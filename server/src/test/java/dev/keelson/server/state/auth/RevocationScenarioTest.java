@@ -33,6 +33,7 @@ import dev.keelson.api.v3electionpb.ElectionGrpc;
 import dev.keelson.api.v3electionpb.LeaderRequest;
 import dev.keelson.api.v3lockpb.LockGrpc;
 import dev.keelson.api.v3lockpb.LockRequest;
+import dev.keelson.api.v3lockpb.UnlockRequest;
 import dev.keelson.server.SignedIn;
 import dev.keelson.server.TestCluster;
 import dev.keelson.server.WebSocketClient;
@@ -189,6 +190,49 @@ class RevocationScenarioTest {
     assertThatThrownBy(() -> next(lock)).hasMessageContaining("invalid auth token");
     // Well before its lease of a minute expires.
     await().atMost(Duration.ofSeconds(20)).until(() -> kv().range(queue.build()).getCount() == 1);
+  }
+
+  /** The client would otherwise own the key without knowing it. */
+  @Test
+  @Tag("K4")
+  void tokenThatEndsDuringTheWaitDoesNotFailIt() throws Exception {
+    enable();
+    put("app/queue/first");
+    var app = SignedIn.as(anonymous, "app").channel();
+    var request = LockRequest.newBuilder().setName(text("app/queue")).build();
+    var lock = call(app, LockGrpc.getLockMethod(), request);
+    var queue =
+        RangeRequest.newBuilder().setKey(text("app/queue/")).setRangeEnd(text("app/queue0"));
+    await().atMost(Duration.ofMinutes(1)).until(() -> kv().range(queue.build()).getCount() == 2);
+
+    var _ = root.auth().authDisable(AuthDisableRequest.getDefaultInstance());
+    var _ = new SignedIn(anonymous).auth().authEnable(AuthEnableRequest.getDefaultInstance());
+    root = SignedIn.as(anonymous, "root");
+    unlock(root.channel(), "app/queue/first");
+
+    assertThat(next(lock).getKey().toStringUtf8()).startsWith("app/queue/");
+  }
+
+  @Test
+  @Tag("K7")
+  void unlockNeedsOnlyTheWritePermission() {
+    enable();
+    put("app/queue/first");
+    var app = SignedIn.as(anonymous, "app").channel();
+    var key = RangeRequest.newBuilder().setKey(text("app/queue/first")).build();
+
+    grant(Permission.Type.READ);
+    assertThatThrownBy(() -> unlock(app, "app/queue/first")).hasMessage("UNKNOWN: " + DENIED);
+    assertThat(kv().range(key).getCount()).isOne();
+
+    grant(Permission.Type.WRITE);
+    unlock(app, "app/queue/first");
+    assertThat(kv().range(key).getCount()).isZero();
+  }
+
+  private static void unlock(Channel channel, String key) {
+    var request = UnlockRequest.newBuilder().setKey(text(key)).build();
+    var _ = LockGrpc.newBlockingStub(channel).unlock(request);
   }
 
   @Test
