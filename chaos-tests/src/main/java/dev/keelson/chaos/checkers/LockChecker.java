@@ -64,7 +64,8 @@ public final class LockChecker implements Checker {
           continue;
         }
         tokens.put(operation, own.get().createRevision());
-        owner(ledger, name, lock.revision())
+        boolean isCampaign = ((Request.Lock) operation.request()).campaign();
+        owner(ledger, name, isCampaign ? lastRevisionOf(own.get(), ledger) : lock.revision())
             .filter(first -> !first.key().equals(lock.key()))
             .ifPresent(
                 first ->
@@ -72,6 +73,15 @@ public final class LockChecker implements Checker {
       }
     }
     tokensGrow(operations, tokens, findings);
+  }
+
+  /** A campaign does not report when it won, but the first key stays first until it is deleted. */
+  private static long lastRevisionOf(KeyVersion key, Ledger ledger) {
+    return ledger.states().changesOf(key.key()).stream()
+        .filter(change -> !change.isPut() && change.revision() > key.createRevision())
+        .findFirst()
+        .map(deletion -> deletion.revision() - 1)
+        .orElse(ledger.log().last());
   }
 
   private static void tokensGrow(

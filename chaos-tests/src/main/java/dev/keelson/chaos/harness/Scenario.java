@@ -96,7 +96,7 @@ public record Scenario(
                 FaultKind.ISOLATE_LEADER,
                 FaultKind.SHIFT_CLOCKS)),
         of(
-            new LockWorkload(),
+            LockWorkload.withRetries(),
             List.of(
                 FaultKind.KILL_LEADER,
                 FaultKind.PAUSE_LEADER,

@@ -76,8 +76,12 @@ public sealed interface Request {
   /** Asks for a lease's remaining time and its keys. */
   record LeaseTimeToLive(long lease) implements Keyless {}
 
-  /** Waits for a lock (K1 to K4). */
-  record Lock(Bytes name, long lease) implements Request {}
+  /** Waits for a lock (K1 to K4), or campaigns in the election of that name (E1). */
+  record Lock(Bytes name, long lease, boolean campaign) implements Request {
+    public Lock(Bytes name, long lease) {
+      this(name, lease, false);
+    }
+  }
 
   /** Releases a lock by its owner key. */
   record Unlock(Bytes key) implements Request {}

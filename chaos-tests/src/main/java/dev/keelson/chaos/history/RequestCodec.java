@@ -27,7 +27,8 @@ final class RequestCodec {
       case Request.LeaseKeepAlive keepAlive -> out.small(7).number(keepAlive.lease());
       case Request.LeaseRevoke revoke -> out.small(8).number(revoke.lease());
       case Request.LeaseTimeToLive timeToLive -> out.small(9).number(timeToLive.lease());
-      case Request.Lock lock -> out.small(10).bytes(lock.name()).number(lock.lease());
+      case Request.Lock lock ->
+          out.small(lock.campaign() ? 15 : 10).bytes(lock.name()).number(lock.lease());
       case Request.Unlock unlock -> out.small(11).bytes(unlock.key());
       case Request.HashKv hash -> out.small(12).number(hash.revision());
       case Request.Status() -> out.small(13);
@@ -44,7 +45,7 @@ final class RequestCodec {
       case 7 -> new Request.LeaseKeepAlive(in.number());
       case 8 -> new Request.LeaseRevoke(in.number());
       case 9 -> new Request.LeaseTimeToLive(in.number());
-      case 10 -> new Request.Lock(in.bytes(), in.number());
+      case 10, 15 -> new Request.Lock(in.bytes(), in.number(), kind == 15);
       case 11 -> new Request.Unlock(in.bytes());
       case 12 -> new Request.HashKv(in.number());
       case 13 -> new Request.Status();

@@ -60,7 +60,7 @@ public sealed interface Response {
     }
   }
 
-  /** The lock is held under this key. */
+  /** The lock is held under this key. For a campaign, the revision is the key's creation. */
   record Lock(long revision, Bytes key) implements Response {}
 
   /** The lock's key is gone. */

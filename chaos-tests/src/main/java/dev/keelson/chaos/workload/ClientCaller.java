@@ -64,6 +64,9 @@ final class ClientCaller implements Caller {
   @Override
   public Outcome call(Request request, Duration patience) {
     try {
+      if (request instanceof Request.LeaseRevoke(long lease)) {
+        return revoke(lease);
+      }
       Optional<? extends Response> answer =
           request instanceof Request.Lock lock
               ? locks.lock(lock, patience)
@@ -81,6 +84,17 @@ final class ClientCaller implements Caller {
     }
   }
 
+  /** A success shows that the lease was alive until now. */
+  private Outcome revoke(long lease) {
+    try {
+      return client.leases().revoke(lease)
+          ? new Outcome.Ok(UNKNOWN, UNKNOWN, new Response.LeaseRevoke(UNKNOWN))
+          : new Outcome.Indefinite("the lease had ended, perhaps by an earlier attempt");
+    } finally {
+      locks.end(lease);
+    }
+  }
+
   private Response answer(Request request, Duration patience) {
     return switch (request) {
       case Request.Kv kv -> asked(kv).by(client.kv().within(patience));
@@ -94,16 +108,12 @@ final class ClientCaller implements Caller {
               .find(lease)
               .map(ClientCaller::state)
               .orElse(new Response.LeaseTimeToLive(UNKNOWN, NO_LEASE, 0, List.of()));
-      case Request.LeaseRevoke(long lease) -> {
-        locks.end(lease);
-        var _ = client.leases().revoke(lease);
-        yield new Response.LeaseRevoke(UNKNOWN);
-      }
       case Request.Unlock(var key) -> {
         locks.unlock(key);
         yield new Response.Unlock(UNKNOWN);
       }
       case Request.LeaseKeepAlive _,
+          Request.LeaseRevoke _,
           Request.Lock _,
           Request.Compact _,
           Request.HashKv _,

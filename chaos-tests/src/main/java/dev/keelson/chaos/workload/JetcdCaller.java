@@ -94,7 +94,7 @@ final class JetcdCaller implements Caller {
                   r ->
                       new Response.LeaseTimeToLive(
                           revision(r), r.getTTL(), r.getGrantedTTL(), keys(r)));
-      case Request.Lock(Bytes name, long lease) ->
+      case Request.Lock(Bytes name, long lease, _) ->
           locks
               .lock(bytes(name), lease)
               .thenApply(r -> new Response.Lock(revision(r), Bytes.wrap(r.getKey().getBytes())));

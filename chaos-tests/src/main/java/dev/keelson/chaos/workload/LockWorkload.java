@@ -2,6 +2,7 @@ package dev.keelson.chaos.workload;
 
 import dev.keelson.chaos.checkers.Checker;
 import dev.keelson.chaos.checkers.LockChecker;
+import dev.keelson.chaos.checkers.MutualExclusion;
 import dev.keelson.chaos.checkers.UnguardedCounts;
 import dev.keelson.chaos.checkers.Values;
 import dev.keelson.chaos.history.Compare;
@@ -11,8 +12,10 @@ import dev.keelson.chaos.history.Outcome;
 import dev.keelson.chaos.history.Request;
 import dev.keelson.chaos.history.Response;
 import dev.keelson.raft.Bytes;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Function;
 
 /** Takes a lock, counts once with a guard on its token and once without, and releases it. */
 public final class LockWorkload implements Workload {
@@ -20,6 +23,26 @@ public final class LockWorkload implements Workload {
   private static final Bytes COUNTER = KeyRange.utf8("g/counter");
   private static final Bytes UNGUARDED = KeyRange.utf8("u/counter");
   private static final long LEASE_SECONDS = 5;
+
+  private static final int ROUNDS_PER_LEASE = 2;
+  private static final int EARLY_CANCELS = 2;
+  private static final int MAX_CANCEL_MILLIS = 100;
+
+  private final boolean retries;
+
+  /** Uses each lease for one call, which is all that etcd and Keelson 0.3.0 keep exclusive. */
+  public LockWorkload() {
+    this(false);
+  }
+
+  private LockWorkload(boolean retries) {
+    this.retries = retries;
+  }
+
+  /** Also campaigns, and cancels and retries its calls with the same lease. */
+  public static LockWorkload withRetries() {
+    return new LockWorkload(true);
+  }
 
   @Override
   public String name() {
@@ -33,12 +56,37 @@ public final class LockWorkload implements Workload {
       return;
     }
     long lease = granted.getAsLong();
-    if (session.call(new Request.Lock(NAME, lease))
-        instanceof Outcome.Ok(_, _, Response.Lock lock)) {
-      count(session, lock.key());
-      session.call(new Request.Unlock(lock.key()));
+    if (retries && session.cancelsCalls()) {
+      var lock = new Request.Lock(NAME, lease, session.random().nextBoolean());
+      for (int round = 0; round < ROUNDS_PER_LEASE; round++) {
+        if (!countUnderLock(session, lock, request -> cancelAndRetry(session, request))) {
+          break;
+        }
+      }
+    } else {
+      var _ = countUnderLock(session, new Request.Lock(NAME, lease), session::call);
     }
     session.call(new Request.LeaseRevoke(lease));
+  }
+
+  /** Returns whether the lock was acquired and released. */
+  private static boolean countUnderLock(
+      Session session, Request.Lock request, Function<Request, Outcome> call) {
+    if (!(call.apply(request) instanceof Outcome.Ok(_, _, Response.Lock lock))) {
+      return false;
+    }
+    count(session, lock.key());
+    return call.apply(new Request.Unlock(lock.key())) instanceof Outcome.Ok;
+  }
+
+  private static Outcome cancelAndRetry(Session session, Request request) {
+    for (int left = session.random().nextInt(EARLY_CANCELS + 1); left > 0; left--) {
+      var timeout = Duration.ofMillis(1 + session.random().nextInt(MAX_CANCEL_MILLIS));
+      if (session.callWithin(timeout, request) instanceof Outcome.Ok ok) {
+        return ok;
+      }
+    }
+    return session.call(request);
   }
 
   /** Once guarded by the token, and once in the mere belief that the lock is still held. */
@@ -87,6 +135,6 @@ public final class LockWorkload implements Workload {
 
   @Override
   public List<Checker> checkers() {
-    return List.of(new LockChecker(), new UnguardedCounts(UNGUARDED));
+    return List.of(new LockChecker(), new MutualExclusion(), new UnguardedCounts(UNGUARDED));
   }
 }

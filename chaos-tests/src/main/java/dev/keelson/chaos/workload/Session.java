@@ -78,30 +78,49 @@ public final class Session implements AutoCloseable {
   }
 
   public Outcome call(Request request) {
+    return rested(callWithin(PATIENCE, request));
+  }
+
+  /** Cancels the call after the timeout, and returns without a pause. */
+  Outcome callWithin(Duration timeout, Request request) {
     if (library.isPresent() && through.makes(request)) {
       // The number of no member, since the library chooses it.
-      return finished(recorder.call(library.get(), process, clients.size(), request, PATIENCE));
+      return record(library.get(), clients.size(), request, timeout);
     }
     if (roams) {
       member = random.nextInt(clients.size());
     }
-    return callAt(member, request);
+    return callAt(member, request, timeout);
+  }
+
+  /** False for jetcd, whose calls continue after a timeout. */
+  boolean cancelsCalls() {
+    return through != Through.JETCD;
   }
 
   public Outcome callAt(int at, Request request) {
-    Outcome outcome = finished(recorder.call(clients.get(at), process, at, request, PATIENCE));
+    return rested(callAt(at, request, PATIENCE));
+  }
+
+  private Outcome callAt(int at, Request request, Duration timeout) {
+    Outcome outcome = record(clients.get(at), at, request, timeout);
     if (outcome instanceof Outcome.Indefinite) {
       clients.get(at).reconnect();
     }
     return outcome;
   }
 
-  private Outcome finished(Outcome outcome) {
-    // Members share the machine, and need time for more than calls.
-    rest(outcome instanceof Outcome.Ok ? BETWEEN_CALLS : AFTER_A_FAILURE);
+  private Outcome record(Caller caller, int at, Request request, Duration timeout) {
+    Outcome outcome = recorder.call(caller, process, at, request, timeout);
     if (outcome instanceof Outcome.Indefinite) {
       process = recorder.newProcess();
     }
+    return outcome;
+  }
+
+  private Outcome rested(Outcome outcome) {
+    // Members share the machine, and need time for more than calls.
+    rest(outcome instanceof Outcome.Ok ? BETWEEN_CALLS : AFTER_A_FAILURE);
     return outcome;
   }
 

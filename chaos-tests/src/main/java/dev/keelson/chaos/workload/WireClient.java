@@ -12,6 +12,8 @@ import dev.keelson.api.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.etcdserverpb.StatusRequest;
+import dev.keelson.api.v3electionpb.CampaignRequest;
+import dev.keelson.api.v3electionpb.ElectionGrpc;
 import dev.keelson.api.v3lockpb.LockGrpc;
 import dev.keelson.api.v3lockpb.LockRequest;
 import dev.keelson.api.v3lockpb.UnlockRequest;
@@ -61,6 +63,7 @@ public final class WireClient implements Caller {
               kv(patience).compact(CompactionRequest.newBuilder().setRevision(revision).build());
           yield ok(answer.getHeader(), new Response.Compact(answer.getHeader().getRevision()));
         }
+        case Request.Lock lock when lock.campaign() -> campaign(lock, patience);
         case Request.Lock lock -> {
           var answer =
               LockGrpc.newBlockingStub(channel)
@@ -93,6 +96,16 @@ public final class WireClient implements Caller {
     } catch (StatusRuntimeException e) {
       return failure(e.getStatus());
     }
+  }
+
+  private Outcome campaign(Request.Lock lock, Duration timeout) {
+    var request = CampaignRequest.newBuilder().setName(Wire.bytes(lock.name()));
+    var won =
+        ElectionGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
+            .campaign(request.setLease(lock.lease()).build());
+    var leader = won.getLeader();
+    return ok(won.getHeader(), new Response.Lock(leader.getRev(), Wire.bytes(leader.getKey())));
   }
 
   private Outcome kv(Request.Kv request, Duration patience) {

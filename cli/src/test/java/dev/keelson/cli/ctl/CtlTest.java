@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.cli.KeelsonCommands;
 import dev.keelson.client.Delete;
+import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.Put;
 import dev.keelson.client.recipe.FencedMutex;
 import dev.keelson.machine.net.ReservedPort;
 import java.io.ByteArrayOutputStream;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -146,6 +149,40 @@ class CtlTest {
 
         assertThat(running.get().exitCode()).as(command).isOne();
         assertThat(running.get().said()).contains("session expired");
+      }
+    }
+  }
+
+  @Test
+  @Tag("safety")
+  @Tag("LK-mutex")
+  void lockAndElectDoNotWinWithoutTheirOriginalKey() throws Exception {
+    try (var member = TestMember.start(scratch);
+        var client = KeelsonClient.connect(member.endpoint())) {
+      for (String command : List.of("lock name true", "elect name me")) {
+        for (boolean leaseEnds : List.of(true, false)) {
+          client.kv().put("name/owner", "");
+          var running = CompletableFuture.supplyAsync(() -> Run.of(command, member.environment()));
+          var queue = Get.prefix("name/").descendingBy(Get.Order.CREATE_REVISION);
+          var waiter =
+              Awaitility.await()
+                  .atMost(PATIENCE)
+                  .until(() -> client.kv().run(queue).keyValues(), keys -> keys.size() == 2)
+                  .getFirst();
+
+          if (leaseEnds) {
+            assertThat(client.leases().revoke(waiter.lease())).isTrue();
+          } else {
+            var _ = client.kv().run(Delete.key(waiter.key()));
+            var again = Put.of(waiter.key(), waiter.value()).withLease(waiter.lease());
+            // The command may have noticed the deletion, and revoked its lease.
+            var _ = client.kv().async().run(again).exceptionally(_ -> null).join();
+          }
+          var _ = client.kv().run(Delete.key("name/owner"));
+
+          assertThat(running.get().exitCode()).as(command).isOne();
+          assertThat(running.get().said()).contains("session expired");
+        }
       }
     }
   }

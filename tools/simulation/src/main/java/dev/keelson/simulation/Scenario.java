@@ -24,6 +24,7 @@ final class Scenario {
     // Fast enough for all that must happen within a beat.
     this.settings =
         drawn
+            .with(drawn.tasks().withLockers(0))
             .with(
                 new Speeds(
                     Math.min(speeds.networkNanos(), 5_000_000),
@@ -66,6 +67,10 @@ final class Scenario {
 
   void clientMemory(long bytes) {
     settings = settings.with(new Settings.Tasks(1, 0, 0, settings.tasks().retentionNanos(), bytes));
+  }
+
+  void lockers(int count) {
+    settings = settings.with(settings.tasks().withLockers(count));
   }
 
   void keys(int count) {

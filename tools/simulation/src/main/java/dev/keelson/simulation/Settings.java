@@ -23,10 +23,25 @@ public record Settings(
    *     the load need it, so that runs saved without this setting keep their schedules
    * @param retentionNanos of automatic compaction
    * @param clientMemoryBytes a small budget, with its timer and a {@link GreedyClient}
+   * @param lockers the number of {@link LockClient}s
    */
   public record Tasks(
-      int all, int backupSeconds, int scrubSeconds, long retentionNanos, long clientMemoryBytes) {
+      int all,
+      int backupSeconds,
+      int scrubSeconds,
+      long retentionNanos,
+      long clientMemoryBytes,
+      int lockers) {
     public static final Tasks ONLY_NEEDED = new Tasks(0, 0, 0, 0, 0);
+
+    public Tasks(
+        int all, int backupSeconds, int scrubSeconds, long retentionNanos, long clientMemoryBytes) {
+      this(all, backupSeconds, scrubSeconds, retentionNanos, clientMemoryBytes, 0);
+    }
+
+    Tasks withLockers(int count) {
+      return new Tasks(all, backupSeconds, scrubSeconds, retentionNanos, clientMemoryBytes, count);
+    }
 
     private static Tasks draw(Chance chance) {
       return new Tasks(
@@ -34,7 +49,8 @@ public record Settings(
           chance.happens(0.4) ? chance.between(3, 20) : 0,
           chance.happens(0.3) ? chance.between(3, 20) : 0,
           chance.happens(0.3) ? chance.magnitude(500_000_000, 10_000_000_000L) : 0,
-          0);
+          0,
+          chance.happens(0.25) ? chance.between(2, 4) : 0);
     }
   }
 

@@ -459,6 +459,22 @@ public enum Template {
     }
   },
 
+  /** Lock, Campaign and Unlock calls are canceled and retried while their commands are delayed. */
+  LOCKS_AND_LATE_COMMANDS {
+    @Override
+    void fill(Scenario scenario) {
+      scenario.voters(3);
+      scenario.clients(0, 0, 0);
+      scenario.lockers(4);
+      scenario.every(
+          2,
+          beat -> {
+            beat.strike(0, Kind.CLOG, Victim.ANY, 0.5);
+            beat.strike(0.6, beat.chance(0.5) ? Kind.PAUSE : Kind.ISOLATE, Victim.ANY, 1);
+          });
+    }
+  },
+
   /** Bits flip on one disk and on every link, until the member with that disk must notice. */
   DAMAGE {
     @Override

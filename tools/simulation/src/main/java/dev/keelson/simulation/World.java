@@ -249,6 +249,9 @@ public final class World {
     if (settings.tasks().clientMemoryBytes() > 0) {
       clients.add(new GreedyClient(this, later.split()));
     }
+    for (int number = 0; number < settings.tasks().lockers(); number++) {
+      clients.add(new LockClient(this, later.split(), "x" + number));
+    }
   }
 
   // ---- The run ----------------------------------------------------------------------------------

@@ -2,6 +2,8 @@ package dev.keelson.simulation;
 
 import dev.keelson.api.command.Command;
 import dev.keelson.raft.RaftStatus;
+import dev.keelson.server.api.service.AuthDependencies;
+import dev.keelson.server.api.service.ServiceDependencies;
 import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.ApplyResult;
@@ -12,6 +14,31 @@ class AlteredReplica implements Replica {
 
   AlteredReplica(Replica sound) {
     this.sound = sound;
+  }
+
+  /** The dependencies of a member's services, with this replica. */
+  final ServiceDependencies in(ServiceDependencies member, AuthDependencies auth) {
+    return new ServiceDependencies(
+        member.identity(),
+        this,
+        member.views(),
+        member.revision(),
+        member.members(),
+        member.compaction(),
+        member.store(),
+        member.leadership(),
+        member.quota(),
+        member.alarms(),
+        member.version(),
+        member.quotas(),
+        member.joined(),
+        member.failure(),
+        member.reconfiguration(),
+        member.watch(),
+        member.clock(),
+        member.monitoring(),
+        member.leases(),
+        auth);
   }
 
   @Override

@@ -22,27 +22,7 @@ final class ReadBugs {
   static ServiceDependencies judgesByFormerRights(ServiceDependencies sound) {
     var auth = sound.auth();
     var replica = new LooksUpRights(sound.replica(), auth.published());
-    return new ServiceDependencies(
-        sound.identity(),
-        replica,
-        sound.views(),
-        sound.revision(),
-        sound.members(),
-        sound.compaction(),
-        sound.store(),
-        sound.leadership(),
-        sound.quota(),
-        sound.alarms(),
-        sound.version(),
-        sound.quotas(),
-        sound.joined(),
-        sound.failure(),
-        sound.reconfiguration(),
-        sound.watch(),
-        sound.clock(),
-        sound.monitoring(),
-        sound.leases(),
-        new AuthDependencies(replica.shown, auth.tokens(), auth.passwords()));
+    return replica.in(sound, new AuthDependencies(replica.shown, auth.tokens(), auth.passwords()));
   }
 
   /** Each read uses the users and roles that were current at the read before. */

@@ -121,6 +121,12 @@ class TemplateTest {
               "greedy calls that ended with OK",
               "greedy calls that ended with RESOURCE_EXHAUSTED",
               "greedy calls that ended with PERMISSION_DENIED");
+      case LOCKS_AND_LATE_COMMANDS ->
+          List.of(
+              "locks acquired",
+              "elections won",
+              "lock keys that a retry took over",
+              "leases that ended during a wait for a lock");
       case DAMAGE ->
           List.of(
               "damaged messages refused", "disk FLIP at a read, LOG", "starts refused over damage");
