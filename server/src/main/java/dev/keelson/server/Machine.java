@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
  * What a member uses of the machine that it runs on. Members that are embedded in another program
  * are given something else in its place, such as a disk in memory; a simulation models all of it.
  *
- * @param epochSeconds the wall clock, for names alone
+ * @param epochSeconds the wall clock, for names and for the validity of signed tokens
  * @param epochMillis the same clock, for the journal and the audit log
  * @param space of the disk
  * @param peers between the member and the network

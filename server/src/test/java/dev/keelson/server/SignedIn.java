@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 public record SignedIn(Channel channel) {
   private static final int DEADLINE_SECONDS = 60;
 
-  static Channel withToken(Channel channel, String token) {
+  public static Channel withToken(Channel channel, String token) {
     var headers = new Metadata();
     headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
     return ClientInterceptors.intercept(

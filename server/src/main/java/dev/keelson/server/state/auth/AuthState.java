@@ -90,7 +90,9 @@ public final class AuthState {
 
   private KeyPermissions ofUser(String name, long foundAt) {
     if (foundAt < revision) {
-      return KeyPermissions.nothing(EtcdError.AUTH_OLD_REVISION);
+      // etcd treats revision 0 as a call without a user.
+      return KeyPermissions.nothing(
+          foundAt == 0 ? EtcdError.USER_EMPTY : EtcdError.AUTH_OLD_REVISION);
     }
     var user = users.get(name);
     return user == null

@@ -1,11 +1,14 @@
 package dev.keelson.server.state.auth;
 
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.interfaces.RSAPublicKey;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
 import java.util.Arrays;
@@ -89,7 +92,7 @@ enum SignMethod {
     if (family == Family.HMAC) {
       return mac(key, data);
     }
-    var signature = signature();
+    var signature = signature(bits / Byte.SIZE);
     signature.initSign((PrivateKey) key);
     signature.update(data);
     return signature.sign();
@@ -101,7 +104,10 @@ enum SignMethod {
       if (family == Family.HMAC) {
         return MessageDigest.isEqual(mac(key, data), signed);
       }
-      var signature = signature();
+      if (family == Family.EC && signed.length != 2 * Math.ceilDiv(bits, Byte.SIZE)) {
+        return false; // the JDK would restore missing leading zeros
+      }
+      var signature = signature(family == Family.PSS ? saltBytes((RSAPublicKey) key, signed) : 0);
       signature.initVerify((PublicKey) key);
       signature.update(data);
       return signature.verify(signed);
@@ -116,12 +122,34 @@ enum SignMethod {
     return mac.doFinal(data);
   }
 
-  private Signature signature() throws GeneralSecurityException {
+  /**
+   * Reads the length of the salt from a PSS signature (RFC 8017, section 9.1), without verifying
+   * anything. etcd accepts every length, but the JDK must be given one.
+   */
+  private int saltBytes(RSAPublicKey key, byte[] signed) throws GeneralSecurityException {
+    // The message is the masked block, a hash and one byte. The block is zeros, 1 and the salt.
+    var message = new BigInteger(1, signed).modPow(key.getPublicExponent(), key.getModulus());
+    int blockBits = Math.max(0, key.getModulus().bitLength() - 1 - bits - Byte.SIZE);
+    byte[] padded = message.setBit(key.getModulus().bitLength()).toByteArray();
+    var digest = MessageDigest.getInstance("SHA-" + bits);
+    int hashBytes = digest.getDigestLength();
+    int blockBytes = Math.ceilDiv(blockBits, Byte.SIZE);
+    var mask = ByteBuffer.allocate(blockBytes + hashBytes);
+    for (int counter = 0; mask.position() < blockBytes; counter++) {
+      digest.update(padded, padded.length - 1 - hashBytes, hashBytes);
+      mask.put(digest.digest(ByteBuffer.allocate(Integer.BYTES).putInt(counter).array()));
+    }
+    var block =
+        message.shiftRight(bits + Byte.SIZE).xor(new BigInteger(1, mask.array(), 0, blockBytes));
+    return block.mod(BigInteger.ONE.shiftLeft(blockBits)).bitLength() / Byte.SIZE;
+  }
+
+  private Signature signature(int saltBytes) throws GeneralSecurityException {
     var signature = Signature.getInstance(algorithm);
     if (family == Family.PSS) {
       String digest = "SHA-" + bits;
       var mask = new MGF1ParameterSpec(digest);
-      signature.setParameter(new PSSParameterSpec(digest, "MGF1", mask, bits / Byte.SIZE, 1));
+      signature.setParameter(new PSSParameterSpec(digest, "MGF1", mask, saltBytes, 1));
     }
     return signature;
   }

@@ -2,22 +2,23 @@ package dev.keelson.server.state.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import dev.keelson.api.status.EtcdError;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Signed tokens (JWT). They contain the user, the time of their end, and the revision of users and
- * roles (AU31). No member stores any. They expire by the wall clock, as they must on every member
- * alike.
+ * Signed tokens (JWT), checked as etcd 3.7 checks them. They contain the user, the revision of
+ * users and roles, and optionally the period in which they are valid (AU31). No member stores a
+ * token or the result of its check. The period refers to the wall clock, which all members share.
  */
 final class SignedTokens implements Tokens {
+  /** Later times overflow in Go, so etcd treats them as past. */
+  private static final long LAST_SECOND = Long.MAX_VALUE - 62_135_596_800L;
+
   private final SignMethod method;
   private final SigningKeys keys;
   private final long ttlSeconds;
@@ -37,7 +38,7 @@ final class SignedTokens implements Tokens {
 
   private Optional<Caller.User> callerOf(String token) {
     var parts = token.split("\\.", -1);
-    if (parts.length != 3) {
+    if (parts.length != 3 || token.contains("=")) { // Java's decoder would accept padding
       return Optional.empty();
     }
     try {
@@ -46,49 +47,34 @@ final class SignedTokens implements Tokens {
       // Before anything is read from the token. The method must be the configured one, whatever the
       // header says.
       if (!method.verify(keys.verifying(), signed, signature)
-          || !text(object(parts[0]), "alg").equals(Optional.of(method.text()))) {
+          || !method.text().equals(fields(parts[0]).get("alg"))) {
         return Optional.empty();
       }
-      return caller(object(parts[1]));
-    } catch (IllegalArgumentException | JsonParseException e) {
+      return caller(fields(parts[1]));
+    } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
   }
 
-  private Optional<Caller.User> caller(JsonObject claims) {
-    var user = text(claims, "username");
-    var revision = number(claims, "revision");
-    var end = number(claims, "exp");
-    if (user.isEmpty() || revision.isEmpty() || end.isEmpty()) {
-      return Optional.empty();
-    }
-    return epochSeconds.getAsLong() < end.get()
-        ? Optional.of(new Caller.User(user.get(), revision.get()))
+  /** etcd checks no other claim, and treats a time of 0 as absent. */
+  private Optional<Caller.User> caller(Map<String, Object> claims) {
+    long now = epochSeconds.getAsLong();
+    return claims.get("username") instanceof String user
+            && claims.get("revision") instanceof Double revision
+            && claims.getOrDefault("exp", 0.0) instanceof Double end
+            && claims.getOrDefault("nbf", 0.0) instanceof Double start
+            && (end == 0 || isAfter(end, now))
+            && !isAfter(start, now)
+        ? Optional.of(new Caller.User(user, revision.longValue()))
         : Optional.empty();
   }
 
-  private static JsonObject object(String base64) {
-    var json = JsonParser.parseString(new String(Base64.getUrlDecoder().decode(base64), UTF_8));
-    if (!json.isJsonObject()) {
-      throw new JsonParseException("not a JSON object");
-    }
-    return json.getAsJsonObject();
+  private static boolean isAfter(double time, long now) {
+    return (long) time > now && (long) time <= LAST_SECOND;
   }
 
-  private static Optional<String> text(JsonObject object, String name) {
-    return Optional.ofNullable(object.get(name))
-        .filter(JsonElement::isJsonPrimitive)
-        .map(JsonElement::getAsJsonPrimitive)
-        .filter(value -> value.isString())
-        .map(JsonElement::getAsString);
-  }
-
-  private static Optional<Long> number(JsonObject object, String name) {
-    return Optional.ofNullable(object.get(name))
-        .filter(JsonElement::isJsonPrimitive)
-        .map(JsonElement::getAsJsonPrimitive)
-        .filter(value -> value.isNumber())
-        .map(value -> (long) value.getAsDouble()); // other issuers may write 1.8e9
+  private static Map<String, Object> fields(String base64) {
+    return TokenJson.parse(new String(Base64.getUrlDecoder().decode(base64), UTF_8));
   }
 
   @Override

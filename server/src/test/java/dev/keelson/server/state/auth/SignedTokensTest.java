@@ -157,6 +157,17 @@ class SignedTokensTest {
     assertThat(judge(tokens, token)).isEqualTo(UNKNOWN);
   }
 
+  @Test
+  void longAndDeepClaimsDoNotOverflowTheStack() {
+    String escapes = "a\\n".repeat(20_000);
+
+    assertThat(TokenJson.parse("{\"a\":\"" + escapes + "\"}"))
+        .containsEntry("a", "a\n".repeat(20_000));
+    assertThat(TokenJson.parse("{\"a\":" + "[".repeat(999) + "]".repeat(999) + "}")).hasSize(1);
+    assertThatThrownBy(() -> TokenJson.parse("{\"a\":" + "[".repeat(50_000)))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
   private static String claims(String token) {
     return new String(Base64.getUrlDecoder().decode(token.split("\\.", -1)[1]), UTF_8);
   }
