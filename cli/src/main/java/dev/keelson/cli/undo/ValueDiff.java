@@ -18,8 +18,11 @@ final class ValueDiff {
     if (before.equals(after)) {
       return List.of();
     }
-    boolean masked = DECODER.isMasked(step.key(), before) || DECODER.isMasked(step.key(), after);
-    if (masked || !isText(before) || !isText(after)) {
+    var from = DECODER.visibleContent(step.key(), before);
+    var to = DECODER.visibleContent(step.key(), after);
+    boolean masked = from.isEmpty() || to.isEmpty();
+    // Equal contents differ only in their compression.
+    if (masked || !isText(from.get()) || !isText(to.get()) || from.equals(to)) {
       return List.of(
           "(%s: %s bytes before, %s after)"
               .formatted(
@@ -27,7 +30,7 @@ final class ValueDiff {
                   TextReport.number(before.size()),
                   TextReport.number(after.size())));
     }
-    return UnifiedDiff.of(before.toStringUtf8(), after.toStringUtf8());
+    return UnifiedDiff.of(from.get().toStringUtf8(), to.get().toStringUtf8());
   }
 
   private static boolean isText(ByteString value) {

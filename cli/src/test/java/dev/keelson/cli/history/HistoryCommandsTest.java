@@ -1,5 +1,6 @@
 package dev.keelson.cli.history;
 
+import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -9,6 +10,9 @@ import dev.keelson.cli.ctl.Invocation;
 import dev.keelson.cli.ctl.Program;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.cli.ctl.TestMember;
+import dev.keelson.client.Bytes;
+import dev.keelson.client.KeelsonClient;
+import dev.keelson.server.support.values.Frames;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -296,6 +300,27 @@ class HistoryCommandsTest {
                   .doesNotContain("masked")
                   .containsAnyOf("hunte", encoded);
             });
+  }
+
+  @Test
+  void compressedValuesAreDecodedAndMasked(@TempDir Path directory) {
+    try (var own = TestMember.start(directory);
+        var client = KeelsonClient.connect(own.endpoint())) {
+      for (String password : List.of("hunter1", "hunter2")) {
+        var secret = Frames.stored(copyFromUtf8(SECRET.formatted(password)));
+        var json = Frames.deflated(copyFromUtf8("[\"" + password + "\"]"));
+        client.kv().put(Bytes.of("/secret"), Bytes.of(secret));
+        client.kv().put(Bytes.of("/json"), Bytes.of(json));
+      }
+
+      assertThat(commandsThatShow("/secret"))
+          .map(words -> Run.of(words, "", own.environment()).said())
+          .allSatisfy(said -> assertThat(said).contains("masked").doesNotContain("hunte"));
+      assertThat(Run.of("get /secret --decode --reveal", own.environment()).said())
+          .contains("password: hunter2");
+      assertThat(Run.of("diff /json", own.environment()).said())
+          .contains("-  \"hunter1\"", "+  \"hunter2\"");
+    }
   }
 
   @Test

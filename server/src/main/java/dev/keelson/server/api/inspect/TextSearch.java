@@ -68,12 +68,14 @@ final class TextSearch {
     if (indexIn(key) >= 0) {
       return;
     }
-    var value = WireBytes.of(browser.value(found));
-    on.budget().spend(value.size());
-    if (decoder.isMasked(key, value)) {
+    var stored = WireBytes.of(browser.value(found));
+    var visible = decoder.visibleContent(key, stored);
+    on.budget().spend(Math.max(stored.size(), visible.orElse(stored).size()));
+    if (visible.isEmpty()) {
       response.setValuesMasked(response.getValuesMasked() + 1);
       return;
     }
+    var value = visible.get();
     response.setValuesExamined(response.getValuesExamined() + 1);
     int at = indexIn(value);
     if (at >= 0) {

@@ -75,6 +75,7 @@ record ValueReader(ValueDecoder decoder, boolean reveals) {
     return switch (format) {
       case KUBERNETES_PROTOBUF -> "kubernetes";
       case KUBERNETES_ENCRYPTED -> "encrypted";
+      case KUBERNETES_COMPRESSED -> "compressed";
       case JSON -> "json";
       case CBOR -> "cbor";
       case TEXT -> "text";

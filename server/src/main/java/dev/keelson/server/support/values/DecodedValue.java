@@ -28,6 +28,8 @@ public record DecodedValue(
     KUBERNETES_PROTOBUF,
     /** Encrypted at rest by a Kubernetes API server. */
     KUBERNETES_ENCRYPTED,
+    /** In Kubernetes' compression frame. The description and the text are those of the content. */
+    KUBERNETES_COMPRESSED,
     JSON,
     CBOR,
     TEXT,

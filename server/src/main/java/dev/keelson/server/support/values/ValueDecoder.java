@@ -8,11 +8,13 @@ import com.google.protobuf.ByteString;
 import dev.keelson.server.support.values.DecodedValue.Format;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Decodes a value as Kubernetes protobuf, JSON, CBOR or text, and otherwise dumps it as hex. Masks
- * protect against onlookers; only permissions protect the data. Thread-safe, and accepts any bytes.
+ * Decodes a value as Kubernetes protobuf, JSON, CBOR or text, and otherwise dumps it as hex. A
+ * value in Kubernetes' compression frame is treated like its content. Masks protect against
+ * onlookers; only permissions protect the data. Thread-safe, and accepts any bytes.
  */
 public final class ValueDecoder {
   private static final int MAX_STRUCTURED_BYTES = 4 << 20;
@@ -26,6 +28,8 @@ public final class ValueDecoder {
 
   private static final Pattern ENCRYPTED = Pattern.compile("k8s:enc:(\\w+):(v\\d+):([ -9;-~]*):");
   private static final Pattern SECRET_KIND = Pattern.compile("Secret(List)?(?![A-Za-z])");
+  private static final String MAY_BE_SECRET =
+      "It is masked as a whole, because it may be a Kubernetes Secret.";
   private static final byte ESCAPE = 0x1b;
 
   private final List<ByteString> maskedPrefixes;
@@ -37,13 +41,26 @@ public final class ValueDecoder {
 
   /** Whether the stored bytes may be shown or searched only on a request to reveal them. */
   public boolean isMasked(ByteString key, ByteString value) {
+    return visibleContent(key, value).isEmpty();
+  }
+
+  /** The bytes to search or compare, without a compression frame. Empty if the value is masked. */
+  public Optional<ByteString> visibleContent(ByteString key, ByteString value) {
+    ByteString content;
+    try {
+      content = CompressionFrame.unpack(value);
+    } catch (UndecodableException e) {
+      return Optional.empty();
+    }
     // JSON can spell the kind with escapes.
     boolean candidate =
         isUnder(key, maskedPrefixes)
             || isUnder(key, SECRET_PREFIXES)
-            || mentionsSecret(value)
-            || (JsonValues.resembles(value) && hasWord(value, "\\u00"));
-    return candidate && decode(key, value, false).masked();
+            || mentionsSecret(content)
+            || (JsonValues.resembles(content) && hasWord(content, "\\u00"));
+    return candidate && decode(key, content, false).masked()
+        ? Optional.empty()
+        : Optional.of(content);
   }
 
   /** How a value is shown. JSON and YAML apply only to structured values. */
@@ -70,6 +87,22 @@ public final class ValueDecoder {
     if (!reveal && isUnder(key, maskedPrefixes)) {
       return hidden("The values under this prefix are masked.");
     }
+    if (!CompressionFrame.resembles(value)) {
+      return contentAsText(key, value, reveal, syntax);
+    }
+    try {
+      var inner = contentAsText(key, CompressionFrame.unpack(value), reveal, syntax);
+      // Not the content's format, because clients print and edit the stored bytes of JSON and text.
+      var format = inner.format() == Format.HIDDEN ? Format.HIDDEN : Format.KUBERNETES_COMPRESSED;
+      return new DecodedValue(
+          format, inner.description(), inner.utf8(), inner.masked(), inner.note());
+    } catch (UndecodableException e) {
+      return reveal ? unstructured(value, noteOf(e)) : hidden(noteOf(e) + MAY_BE_SECRET);
+    }
+  }
+
+  private static DecodedValue contentAsText(
+      ByteString key, ByteString value, boolean reveal, Syntax syntax) {
     var encrypted = ENCRYPTED.matcher(latin1(head(value, 512)));
     if (encrypted.lookingAt()) {
       String text =
@@ -96,15 +129,19 @@ public final class ValueDecoder {
     } catch (UndecodableException e) {
       // One in four random values starts like CBOR.
       if (format != Format.CBOR || CborValues.isSelfDescribed(value)) {
-        note = "The value was not decoded, because " + e.getMessage() + ". ";
+        note = noteOf(e);
       }
     }
     if (!reveal
         && (isUnder(key, SECRET_PREFIXES)
             || ((format == Format.BINARY || !note.isEmpty()) && mentionsSecret(value)))) {
-      return hidden(note + "It is masked as a whole, because it may be a Kubernetes Secret.");
+      return hidden(note + MAY_BE_SECRET);
     }
     return unstructured(value, note);
+  }
+
+  private static String noteOf(UndecodableException failure) {
+    return "The value was not decoded, because " + failure.getMessage() + ". ";
   }
 
   private static Format formatOf(ByteString value) {

@@ -10,11 +10,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.inspect.ChangesRequest;
 import dev.keelson.api.inspect.ChildrenRequest;
+import dev.keelson.api.inspect.Cursor;
 import dev.keelson.api.inspect.SearchRequest;
 import dev.keelson.api.inspect.ValueRequest;
 import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.raft.Bytes;
+import dev.keelson.server.support.values.Frames;
 import dev.keelson.server.support.values.ValueDecoder;
 import dev.keelson.storage.mvcc.engine.MemoryEngine;
 import java.nio.file.Path;
@@ -117,6 +119,31 @@ class InspectLimitsTest {
     assertThat(first.getContent().toStringUtf8() + second.getContent().toStringUtf8())
         .isEqualTo(LONG_TEXT);
     assertThat(second.getNextOffset()).isZero();
+  }
+
+  @Test
+  void searchReadsCompressedValuesAndCountsTheirContent() {
+    var secret = Frames.stored(wire("kind: Secret\ndata:\n  p: needle"));
+    var large = Frames.deflated(wire("x".repeat(1 << 20) + "needle"));
+    try (var compressed =
+        new BrowsedStore(MemoryEngine.open(new SimulatedDisk(1), Path.of("/state")))) {
+      compressed.write(
+          txn -> {
+            txn.put(bytes("/a"), Bytes.wrap(secret.toByteArray()), 0);
+            for (int i = 0; i < 20; i++) {
+              txn.put(bytes("/b" + i), Bytes.wrap(large.toByteArray()), 0);
+            }
+          });
+      var inValues = Cursor.newBuilder().setInValues(true).build().toByteString();
+      var search = SearchRequest.newBuilder().setText(wire("needle")).setCursor(inValues).build();
+
+      var found = compressed.call(1000, 16 << 20, on -> new TextSearch(search, on, DECODER).read());
+
+      assertThat(found.getValuesMasked()).isOne();
+      assertThat(found.getHitsList())
+          .hasSize(16)
+          .allMatch(hit -> text(hit.getExcerpt()).endsWith("xneedle"));
+    }
   }
 
   @Test

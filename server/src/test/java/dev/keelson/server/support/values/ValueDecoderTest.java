@@ -40,7 +40,7 @@ class ValueDecoderTest {
   private final ValueDecoder decoder = new ValueDecoder(List.of(text("/vault/")));
 
   /** What an API server stored, and what kubectl printed for it, without the resource version. */
-  private record Stored(ByteString key, ByteString value, JsonElement kubectl) {}
+  record Stored(ByteString key, ByteString value, JsonElement kubectl) {}
 
   /** The Inspect thread has no share of the memory budget for copies. */
   @Test
@@ -221,11 +221,11 @@ class ValueDecoderTest {
     return decoder.decode(KEY, value, false);
   }
 
-  private static Stored object(String key) throws IOException {
+  static Stored object(String key) throws IOException {
     return objects().stream().filter(one -> one.key.equals(text(key))).findAny().orElseThrow();
   }
 
-  private static List<Stored> objects() throws IOException {
+  static List<Stored> objects() throws IOException {
     var resource = ValueDecoderTest.class.getResourceAsStream("kubernetes-1.34.3.jsonl.gz");
     try (var in = new GZIPInputStream(requireNonNull(resource))) {
       return new String(in.readAllBytes(), UTF_8)

@@ -36,6 +36,7 @@ const FORMATS = {
   kubernetes: { renderings: STRUCTURED, note: 'Decoded from Kubernetes protobuf. Edit it with kubectl.', structured: true },
   json: { renderings: STRUCTURED, note: 'Stored as JSON.', structured: true, editable: true },
   cbor: { renderings: STRUCTURED, note: 'Decoded from CBOR, which cannot be edited here.', structured: true },
+  compressed: { renderings: STRUCTURED, note: 'Compressed by Kubernetes. Edit it with kubectl.', structured: true },
   text: { ...OTHER, note: 'Stored as text.', editable: true },
   binary: { renderings: [['AUTO', 'Hex']], note: 'Binary data.', editable: true },
   encrypted: { ...OTHER, note: 'Encrypted.' },
