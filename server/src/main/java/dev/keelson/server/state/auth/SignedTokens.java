@@ -16,9 +16,6 @@ import java.util.function.LongSupplier;
  * token or the result of its check. The period refers to the wall clock, which all members share.
  */
 final class SignedTokens implements Tokens {
-  /** Later times overflow in Go, so etcd treats them as past. */
-  private static final long LAST_SECOND = Long.MAX_VALUE - 62_135_596_800L;
-
   private final SignMethod method;
   private final SigningKeys keys;
   private final long ttlSeconds;
@@ -63,14 +60,10 @@ final class SignedTokens implements Tokens {
             && claims.get("revision") instanceof Double revision
             && claims.getOrDefault("exp", 0.0) instanceof Double end
             && claims.getOrDefault("nbf", 0.0) instanceof Double start
-            && (end == 0 || isAfter(end, now))
-            && !isAfter(start, now)
+            && (end == 0 || end.longValue() > now)
+            && start.longValue() <= now
         ? Optional.of(new Caller.User(user, revision.longValue()))
         : Optional.empty();
-  }
-
-  private static boolean isAfter(double time, long now) {
-    return (long) time > now && (long) time <= LAST_SECOND;
   }
 
   private static Map<String, Object> fields(String base64) {

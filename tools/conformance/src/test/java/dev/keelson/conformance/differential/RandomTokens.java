@@ -48,7 +48,9 @@ final class RandomTokens {
     OLD_REVISION,
     FUTURE_REVISION,
     NEGATIVE_REVISION,
-    ZERO_REVISION
+    ZERO_REVISION,
+    EXPIRES_AFTER_OVERFLOW,
+    STARTS_AFTER_OVERFLOW
   }
 
   /**
@@ -101,8 +103,8 @@ final class RandomTokens {
   private static List<Field> claims(long past, long future, long revision) {
     String later = "%1$d %1$d.5 %1$d0e-1 %1$d000 %1$d000000000 9.2233719e18".formatted(future);
     // Go's times overflow 62,135,596,800 seconds before the largest long.
-    String earlier =
-        "%1$d %1$d.5 1 0.5 -0.5 -1 -1e30 9.223372e18 9223372036854775807 1e30".formatted(past);
+    String huge = "9.223372e18 9223372036854775807 1e30";
+    String earlier = "%1$d %1$d.5 1 0.5 -0.5 -1 -1e30".formatted(past);
     String zero = "0 -0 0.0 1e-400";
     String noNumber = "\"%d\" \"%d\" \"\" %s".formatted(past, future, OTHER_TYPES);
     return List.of(
@@ -129,11 +131,13 @@ final class RandomTokens {
             values(VALID, later + " " + zero),
             values(VALID, ABSENT),
             values(INVALID, earlier + " " + noNumber),
+            values(Meaning.EXPIRES_AFTER_OVERFLOW, huge),
             values(MALFORMED, "1e999")),
         field(
             "nbf",
             values(VALID, ABSENT),
             values(VALID, earlier + " " + zero),
+            values(Meaning.STARTS_AFTER_OVERFLOW, huge),
             values(INVALID, later + " " + noNumber)),
         ignored("iss", past, future),
         ignored("sub", past, future),

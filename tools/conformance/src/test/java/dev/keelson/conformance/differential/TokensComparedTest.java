@@ -112,12 +112,17 @@ class TokensComparedTest {
   }
 
   /**
-   * etcd differs from Keelson in two ways. It rejects a revision above its own, but only for reads.
-   * On x86-64, it also converts a negative revision to a very high one.
+   * etcd differs from Keelson in three ways. It rejects a revision above its own, but only for
+   * reads. On x86-64, it converts a negative revision to a very high one. It treats a time that
+   * overflows as past.
    */
   private static Results ofEtcd(Set<Meaning> token) {
     var others = EnumSet.copyOf(token);
     boolean isHigh = others.removeAll(Set.of(Meaning.FUTURE_REVISION, Meaning.NEGATIVE_REVISION));
+    others.remove(Meaning.STARTS_AFTER_OVERFLOW);
+    if (others.contains(Meaning.EXPIRES_AFTER_OVERFLOW)) {
+      others.add(Meaning.INVALID);
+    }
     var results = ofKeelson(others);
     return isHigh && results.read.equals(SERVED)
         ? new Results(EtcdError.AUTH_OLD_REVISION.message(), SERVED, SERVED)
@@ -125,7 +130,9 @@ class TokensComparedTest {
   }
 
   private static Results ofKeelson(Set<Meaning> token) {
-    if (token.contains(Meaning.INVALID) || token.contains(Meaning.MALFORMED)) {
+    if (token.contains(Meaning.INVALID)
+        || token.contains(Meaning.MALFORMED)
+        || token.contains(Meaning.STARTS_AFTER_OVERFLOW)) {
       String invalid = EtcdError.INVALID_AUTH_TOKEN.message();
       return new Results(invalid, invalid, invalid);
     }
