@@ -32,9 +32,22 @@ final class KeyMonitor implements AutoCloseable {
   }
 
   private void watch() {
-    if (!closed) {
+    if (!closed && watch == null) {
       watch = coordination.signalOn(WatchSpec.of(KeyRange.single(key)), this::signal);
     }
+  }
+
+  /** Stops watching for this time, or until the next {@link #start}. */
+  void pause(Duration time) {
+    var loop = coordination.calls().loop();
+    loop.later(
+        () -> {
+          if (watch != null) {
+            watch.close();
+            watch = null;
+            loop.after(time, this::watch);
+          }
+        });
   }
 
   void signal() {

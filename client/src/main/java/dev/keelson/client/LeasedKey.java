@@ -12,7 +12,8 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>If the lease is lost, for example after a long outage or a restore, the key is recreated with
  * a new lease as soon as no other key of that name exists. If another client deletes or replaces
- * the key while the lease is alive, the key is left unchanged and is no longer registered.
+ * the key while the lease is alive, the key is left unchanged and is no longer registered. Both
+ * need permission to read the key.
  */
 public final class LeasedKey implements AutoCloseable {
   private final Coordination coordination;
@@ -20,6 +21,7 @@ public final class LeasedKey implements AutoCloseable {
   private final Bytes key;
   private final Duration ttl;
   private final KeyMonitor monitor;
+  private final KeyPermission repairing;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final CompletableFuture<Void> released = new CompletableFuture<>();
 
@@ -42,6 +44,7 @@ public final class LeasedKey implements AutoCloseable {
     this.value = value;
     this.ttl = ttl;
     this.monitor = new KeyMonitor(coordination, key, this::check);
+    this.repairing = KeyPermission.readWrite(client, KeyRange.single(key));
     this.lease = client.leases().keep(ttl);
   }
 
@@ -109,35 +112,45 @@ public final class LeasedKey implements AutoCloseable {
     var unused = lease.lostOr(closed).thenRun(monitor::signal);
   }
 
-  /** Compares the store with what this object has written, and repairs what was lost. */
   private void check() {
     lock.lock();
     try {
-      Optional<KeyValue> found = client.kv().get(key);
-      Optional<KeyValue> own = found.filter(kv -> kv.lease() == lease.id() && !lease.hasEnded());
-      registered = own.isPresent();
-      if (own.isPresent()) {
-        boolean isOutdated = missing || own.get().modRevision() < writtenRevision; // by a restore
-        if (isOutdated) {
-          write(Txn.when(key).leaseIs(lease.id()));
-        }
-        return;
-      }
-      if (lease.hasEnded() || client.leases().find(lease.id()).isEmpty()) {
-        replaceLease();
-      }
-      if (missing && !closed.isDone()) {
-        write(Txn.when(key).isAbsent());
+      if (missing || lease.hasEnded()) {
+        repairing.require(this::repair);
+      } else if (!repairing.ifGranted(this::repair, () -> false)) {
+        monitor.pause(repairing.remainingPause()); // the watch is denied too
       }
     } finally {
       lock.unlock();
     }
   }
 
+  /** Compares the store with what this object has written, and repairs what was lost. */
+  private boolean repair() {
+    Optional<KeyValue> found = client.kv().get(key);
+    Optional<KeyValue> own = found.filter(kv -> kv.lease() == lease.id() && !lease.hasEnded());
+    registered = own.isPresent();
+    if (own.isPresent()) {
+      boolean isOutdated = missing || own.get().modRevision() < writtenRevision; // by a restore
+      if (isOutdated) {
+        write(Txn.when(key).leaseIs(lease.id()));
+      }
+      return true;
+    }
+    if (lease.hasEnded() || client.leases().find(lease.id()).isEmpty()) {
+      replaceLease();
+    }
+    if (missing && !closed.isDone()) {
+      write(Txn.when(key).isAbsent());
+    }
+    return true;
+  }
+
   private void replaceLease() {
     lease.close();
     lease = client.leases().keep(ttl);
     missing = true;
+    monitor.start();
     followLease();
     if (closed.isDone()) {
       lease.close(); // release() may have seen the old lease

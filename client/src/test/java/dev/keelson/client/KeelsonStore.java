@@ -4,7 +4,7 @@ import dev.keelson.embedded.EmbeddedCluster;
 import java.util.List;
 
 /** Keelson members in this JVM, with their disks in memory. */
-record KeelsonStore(EmbeddedCluster cluster) implements StoreUnderTest {
+public record KeelsonStore(EmbeddedCluster cluster) implements StoreUnderTest {
   static KeelsonStore running(int members) {
     return new KeelsonStore(
         EmbeddedCluster.builder()

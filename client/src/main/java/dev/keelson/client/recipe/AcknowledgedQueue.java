@@ -7,6 +7,7 @@ import dev.keelson.client.Codec;
 import dev.keelson.client.Deadline;
 import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.KeyPermission;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Kv;
@@ -109,7 +110,11 @@ public final class AcknowledgedQueue<T> {
    */
   public void add(T element) {
     Bytes value = codec.encode(element);
-    long unused = kv.put(ElementId.nextKey(kv, keys.elements()), value);
+    long unused = kv.put(nextKey(), value);
+  }
+
+  private Bytes nextKey() {
+    return ElementId.nextKey(kv, keys.elements(), claims.readingElements);
   }
 
   /**
@@ -164,15 +169,20 @@ public final class AcknowledgedQueue<T> {
   }
 
   /**
-   * Returns the number of unacknowledged elements, including claimed and delayed ones.
+   * Returns the number of unacknowledged elements, including claimed and delayed ones. Elements
+   * that were claimed under a full quota count only if the user may read {@code NAME/reserved/}.
    *
    * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt
    */
   public long size() {
     Get waiting = QueueKeys.keysOf(keys.elements()).countOnly();
     Get reserved = QueueKeys.keysOf(keys.reserved()).countOnly();
-    TxnResult found = kv.run(Txn.of(waiting, reserved));
-    return found.of(waiting).count() + found.of(reserved).count();
+    return claims.readingReserved.ifGranted(
+        () -> {
+          TxnResult found = kv.run(Txn.of(waiting, reserved));
+          return found.of(waiting).count() + found.of(reserved).count();
+        },
+        () -> kv.run(waiting).count());
   }
 
   /**
@@ -205,20 +215,20 @@ public final class AcknowledgedQueue<T> {
    *     the outcome
    */
   public boolean requeue(KeyValue entry) {
-    if (!entry.key().startsWith(keys.failed()) && !entry.key().startsWith(keys.undecodable())) {
+    Bytes list = entry.key().startsWith(keys.failed()) ? keys.failed() : keys.undecodable();
+    if (!entry.key().startsWith(list)) {
       throw new IllegalArgumentException(
           entry.key() + " is not a failed or undecodable element of this queue");
     }
-    return kv.run(
-            QueueKeys.move(
-                Txn.when(entry.key()).isStill(entry),
-                entry,
-                ElementId.nextKey(kv, keys.elements())))
-        .succeeded();
+    Txn move = QueueKeys.move(Txn.when(entry.key()).isStill(entry), entry, nextKey());
+    return KeyPermission.readWrite(
+            claims.client, KeyRange.prefix(list), KeyRange.prefix(keys.elements()))
+        .require(() -> kv.run(move).succeeded());
   }
 
   private List<KeyValue> list(Bytes prefix) {
-    return kv.run(Get.range(KeyRange.prefix(prefix)).ascendingBy(Get.Order.CREATE_REVISION))
-        .keyValues();
+    var range = KeyRange.prefix(prefix);
+    Get all = Get.range(range).ascendingBy(Get.Order.CREATE_REVISION);
+    return KeyPermission.read(claims.client, range).require(() -> kv.run(all).keyValues());
   }
 }

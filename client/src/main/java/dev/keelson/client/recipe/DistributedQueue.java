@@ -9,6 +9,7 @@ import dev.keelson.client.Deadline;
 import dev.keelson.client.Get;
 import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.KeyPermission;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import java.time.Duration;
@@ -32,12 +33,14 @@ public final class DistributedQueue<T> {
   private final KeelsonClient client;
   private final Bytes prefix;
   private final Codec<T> codec;
+  private final KeyPermission reading;
 
   /** Creates a queue under the prefix {@code name/}, without contacting the cluster. */
   public DistributedQueue(KeelsonClient client, String name, Codec<T> codec) {
     this.client = client;
     this.prefix = Bytes.of(name + "/");
     this.codec = requireNonNull(codec, "codec");
+    this.reading = KeyPermission.read(client, KeyRange.prefix(prefix));
   }
 
   /**
@@ -47,7 +50,7 @@ public final class DistributedQueue<T> {
    *     dev.keelson.client.Kv} for the outcome
    */
   public void add(T element) {
-    Bytes key = ElementId.nextKey(client.kv(), prefix);
+    Bytes key = ElementId.nextKey(client.kv(), prefix, reading);
     if (!client.kv().putIfAbsent(key, codec.encode(element))) {
       throw new IllegalStateException(
           "failed to add the element: its random key already exists: " + key);

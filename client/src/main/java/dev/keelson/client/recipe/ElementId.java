@@ -1,8 +1,8 @@
 package dev.keelson.client.recipe;
 
-import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Get;
+import dev.keelson.client.KeyPermission;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Kv;
@@ -37,21 +37,24 @@ record ElementId(long position, int deliveries, long tag) {
         : new ElementId(stored.createRevision(), rewrites, 0);
   }
 
-  /** Returns a new key that sorts after all elements that were added before this call. */
-  static Bytes nextKey(Kv kv, Bytes prefix) {
+  /** Returns a key for a new element, which is random if the producer may not read the queue. */
+  static Bytes nextKey(Kv kv, Bytes prefix, KeyPermission reading) {
     UUID random = UUID.randomUUID();
-    try {
-      long position = kv.run(Get.key(prefix).countOnly()).revision() + 1;
-      // Elements that were imported from another cluster can be ahead of the revision.
-      var later =
-          KeyRange.between(new ElementId(position, 0, 0).under(prefix), prefix.plus(MARK + "8"));
-      Get last = Get.range(later).keysOnly().descendingBy(Get.Order.KEY).limit(1);
-      long next =
-          kv.run(last).first().map(found -> of(prefix, found).position + 1).orElse(position);
-      return new ElementId(next, 0, random.getLeastSignificantBits()).under(prefix);
-    } catch (AccessDeniedException e) {
-      return prefix.plus(random.toString()); // a producer may be allowed to write, but not to read
-    }
+    return reading.ifGranted(
+        () ->
+            new ElementId(nextPosition(kv, prefix), 0, random.getLeastSignificantBits())
+                .under(prefix),
+        () -> prefix.plus(random.toString()));
+  }
+
+  /** Sorts after all elements that were added before this call. */
+  private static long nextPosition(Kv kv, Bytes prefix) {
+    long position = kv.run(Get.key(prefix).countOnly()).revision() + 1;
+    // Elements that were imported from another cluster can be ahead of the revision.
+    var later =
+        KeyRange.between(new ElementId(position, 0, 0).under(prefix), prefix.plus(MARK + "8"));
+    Get last = Get.range(later).keysOnly().descendingBy(Get.Order.KEY).limit(1);
+    return kv.run(last).first().map(found -> of(prefix, found).position + 1).orElse(position);
   }
 
   ElementId withTag(long other) {

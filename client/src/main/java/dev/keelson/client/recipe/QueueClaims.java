@@ -9,6 +9,7 @@ import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.InvalidRequestException;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeptLease;
+import dev.keelson.client.KeyPermission;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Kv;
@@ -29,6 +30,9 @@ final class QueueClaims {
   final QueueKeys keys;
   final LeasePool leases;
   final QueueScanner scanner;
+  final KeyPermission readingElements;
+  final KeyPermission readingReserved;
+  private final KeyPermission reserving;
   private final Contention contention = new Contention();
 
   /** An element with its value, as the claim has left it. */
@@ -43,7 +47,10 @@ final class QueueClaims {
     this.client = client;
     this.keys = keys;
     this.leases = new LeasePool(client, ttl);
-    this.scanner = new QueueScanner(keys);
+    this.readingElements = KeyPermission.read(client, KeyRange.prefix(keys.elements()));
+    this.readingReserved = KeyPermission.read(client, KeyRange.prefix(keys.reserved()));
+    this.reserving = KeyPermission.readWrite(client, KeyRange.prefix(keys.reserved()));
+    this.scanner = new QueueScanner(keys, reserving);
   }
 
   /** Returns empty if the deadline passes first. */
@@ -58,7 +65,6 @@ final class QueueClaims {
   private Optional<Held> next(Attempt attempt, LeasePool.Loan loan, Deadline deadline)
       throws InterruptedException {
     attempt.retryOnChange(KeyRange.prefix(keys.elements()));
-    attempt.retryOnChange(KeyRange.prefix(keys.reserved()));
     attempt.retryOnDelete(KeyRange.prefix(keys.claims()));
     boolean paused = false;
     // Even without a timeout, a lost race does not mean that the queue is empty.
@@ -109,7 +115,11 @@ final class QueueClaims {
     try {
       return claimFirst(kv, lease, free);
     } catch (QuotaExceededException e) {
-      return reserve(kv, lease, free);
+      return reserving.ifGranted(
+          () -> reserve(kv, lease, free),
+          () -> {
+            throw reserving.explain(e);
+          });
     } catch (InvalidRequestException e) {
       if (free.size() == 1) {
         throw e;

@@ -5,6 +5,7 @@ import dev.keelson.client.Bytes;
 import dev.keelson.client.Deadline;
 import dev.keelson.client.Get;
 import dev.keelson.client.GetResult;
+import dev.keelson.client.KeyPermission;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Kv;
@@ -34,6 +35,7 @@ final class QueueScanner {
   private static final int SCANNED_ELEMENTS = 512;
 
   private final QueueKeys keys;
+  private final KeyPermission reserving;
 
   /** The leases of reserved elements that were found alive, and when to check each again. */
   private final Map<Long, Deadline> leaseChecks = new ConcurrentHashMap<>();
@@ -42,8 +44,9 @@ final class QueueScanner {
 
   private record Window(Bytes first, Bytes end, Deadline expiry) {}
 
-  QueueScanner(QueueKeys keys) {
+  QueueScanner(QueueKeys keys, KeyPermission reserving) {
     this.keys = keys;
+    this.reserving = reserving;
   }
 
   /** Makes the next call start at the head. */
@@ -81,7 +84,24 @@ final class QueueScanner {
     return free.size() < count ? List.of() : free;
   }
 
+  /**
+   * A reserved element has left {@code elements/}, so a consumer that ignores it cannot claim it.
+   */
   private List<KeyValue> scan(Attempt attempt, int count, LongConsumer leasesInUse) {
+    return reserving.ifGranted(
+        () -> {
+          var free = scan(attempt, count, leasesInUse, true);
+          attempt.retryOnChange(KeyRange.prefix(keys.reserved()));
+          return free;
+        },
+        () -> {
+          attempt.retryAfter(reserving.remainingPause());
+          return scan(attempt, count, leasesInUse, false);
+        });
+  }
+
+  private List<KeyValue> scan(
+      Attempt attempt, int count, LongConsumer leasesInUse, boolean withReserved) {
     Kv kv = attempt.client().kv();
     Get claims = Get.range(KeyRange.prefix(keys.claims())); // keysOnly() may omit the leases
     Get reserved = QueueKeys.keysOf(keys.reserved());
@@ -96,9 +116,11 @@ final class QueueScanner {
           Get.range(new KeyRange(mark, KeyRange.prefix(keys.elements()).end()))
               .keysOnly()
               .limit(claimed + SCANNED_ELEMENTS);
-      TxnResult found = kv.run(Txn.of(claims, reserved, random, ordered));
+      Txn reads = Txn.of(claims, random, ordered);
+      TxnResult found = kv.run(withReserved ? reads.then(reserved) : reads);
       found.of(claims).keyValues().forEach(claim -> leasesInUse.accept(claim.lease()));
-      boolean returned = returnAbandoned(attempt, found.of(reserved).keyValues(), leasesInUse);
+      boolean returned =
+          withReserved && returnAbandoned(attempt, found.of(reserved).keyValues(), leasesInUse);
       var others = unclaimed(found.of(random).keyValues(), found.of(claims));
       var free = unclaimed(found.of(ordered).keyValues(), found.of(claims));
       if (returned

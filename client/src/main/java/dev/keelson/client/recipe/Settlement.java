@@ -7,6 +7,8 @@ import dev.keelson.client.Delete;
 import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.InvalidRequestException;
 import dev.keelson.client.KeelsonException;
+import dev.keelson.client.KeyPermission;
+import dev.keelson.client.KeyRange;
 import dev.keelson.client.OverloadedException;
 import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
@@ -65,7 +67,8 @@ record Settlement(QueueClaims queue, QueueClaims.Held held) {
     // An operator may have deleted the element during its delivery.
     Txn copy = Txn.when(held.element().key()).exists().then(Put.of(kept, held.element().value()));
     try {
-      remove(Txn.of(copy));
+      KeyPermission.write(queue.client, KeyRange.prefix(prefix))
+          .require(() -> remove(Txn.of(copy)));
       LOG.log(Level.WARNING, "moved an element to {0}, because {1}", kept, reason);
     } catch (InvalidRequestException | AccessDeniedException e) {
       LOG.log(

@@ -9,6 +9,7 @@ import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.Quota;
+import dev.keelson.client.QuotaExceededException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,18 +21,29 @@ final class QueueModel {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final int MAX_DELIVERIES = 3;
 
+  private final KeelsonClient root;
   private final KeelsonClient client;
+  private final String quotaPattern;
+
+  /** Has the role of a consumer of 0.2.0, and uses only the features of that release. */
+  private final @Nullable KeelsonClient restricted;
+
   private final String name;
   private final Random random;
   private final AcknowledgedQueue<Long> queue;
   private final List<Element> elements = new ArrayList<>();
   private final List<Long> failed = new ArrayList<>();
   private long added;
+  private boolean full;
+  private AcknowledgedQueue<Long> consumer;
+  private boolean consumerIsRestricted;
 
   private static final class Element {
     final long value;
     int deliveries;
     boolean delayed;
+    boolean reserved;
+    boolean heldByRestricted;
     @Nullable Delivery<Long> held;
 
     Element(long value) {
@@ -40,15 +52,32 @@ final class QueueModel {
   }
 
   QueueModel(KeelsonClient client, long seed) {
-    this.client = client;
+    this(client, "", null, seed);
+  }
+
+  QueueModel(KeelsonClient root, String namespace, @Nullable KeelsonClient restricted, long seed) {
+    this.root = root;
+    this.client = namespace.isEmpty() ? root : root.namespace(namespace);
+    this.restricted = restricted;
     this.name = "model" + seed;
+    this.quotaPattern = namespace + name + "/";
     this.random = new Random(seed);
     this.queue = open();
+    this.consumer = queue;
   }
 
   private AcknowledgedQueue<Long> open() {
     return new AcknowledgedQueue<>(client, name, Codec.LONG, HOUR)
         .withMaxDeliveries(MAX_DELIVERIES);
+  }
+
+  /** A new object has no earlier scan, so it must notice what others have done immediately. */
+  private void replaceConsumer(boolean isRestricted) {
+    consumerIsRestricted = isRestricted;
+    consumer =
+        isRestricted
+            ? new AcknowledgedQueue<>(requireNonNull(restricted), name, Codec.LONG, HOUR)
+            : open();
   }
 
   void run(boolean withQuotas) throws InterruptedException {
@@ -68,42 +97,59 @@ final class QueueModel {
           elements.add(new Element(failed.remove(0)));
         }
       }
-      boolean full = withQuotas && random.nextBoolean();
+      full = withQuotas && random.nextBoolean();
       if (full) {
-        var quota = Quota.of(name + "/");
-        client.quotas().set(random.nextBoolean() ? quota.withMaxKeys(1) : quota.withMaxBytes(1));
+        var quota = Quota.of(quotaPattern);
+        root.quotas().set(random.nextBoolean() ? quota.withMaxKeys(1) : quota.withMaxBytes(1));
       }
-      // A new object has no earlier scan, so it must notice the ended leases immediately.
-      var consumer = open();
+      replaceConsumer(false);
       for (int step = 0; step < 20; step++) {
+        if (restricted != null && random.nextInt(3) == 0) {
+          replaceConsumer(random.nextBoolean());
+        }
         if (random.nextBoolean()) {
-          take(consumer);
+          take();
         } else {
           settle();
         }
         assertThat(queue.size()).isEqualTo(elements.size());
+        if (consumerIsRestricted) {
+          assertThat(consumer.size())
+              .isEqualTo(elements.stream().filter(element -> !element.reserved).count());
+        }
       }
       assertThat(queue.failed()).map(entry -> Long.valueOf(entry.text())).isEqualTo(failed);
       endLeases();
       if (full) {
-        client.quotas().delete(name + "/");
+        root.quotas().delete(quotaPattern);
       }
     }
   }
 
-  private void take(AcknowledgedQueue<Long> consumer) throws InterruptedException {
+  private void take() throws InterruptedException {
+    var free =
+        elements.stream()
+            .filter(element -> element.held == null && !element.delayed)
+            .filter(element -> !(consumerIsRestricted && element.reserved))
+            .toList();
+    free.forEach(element -> element.reserved = false);
+    if (consumerIsRestricted && full && !free.isEmpty()) {
+      assertThatThrownBy(() -> consumer.take(Duration.ZERO))
+          .isInstanceOf(QuotaExceededException.class)
+          .hasMessageEndingWith("readwrite permission on the prefix " + quotaPattern + "reserved/");
+      return;
+    }
     var taken = consumer.take(Duration.ZERO);
-    for (Element element : List.copyOf(elements)) {
-      if (element.held != null || element.delayed) {
-        continue;
-      }
-      if (++element.deliveries > MAX_DELIVERIES) {
+    for (Element element : free) {
+      if (++element.deliveries > MAX_DELIVERIES && !consumerIsRestricted) {
         fail(element);
         continue;
       }
       assertThat(taken.map(Delivery::element)).contains(element.value);
       assertThat(taken.map(Delivery::deliveryCount)).contains(element.deliveries);
       element.held = taken.orElseThrow();
+      element.heldByRestricted = consumerIsRestricted;
+      element.reserved = full;
       return;
     }
     assertThat(taken).isEmpty();
@@ -121,14 +167,18 @@ final class QueueModel {
     if (choice < 3) {
       delivery.acknowledge();
       elements.remove(element);
-    } else if (choice == 3) {
+    } else if (choice == 3 && !element.heldByRestricted) {
       delivery.reject();
       fail(element);
     } else {
       element.delayed = choice == 4;
       delivery.retryAfter(element.delayed ? HOUR : Duration.ZERO);
-      if (element.deliveries == MAX_DELIVERIES) {
+      element.reserved &= element.delayed;
+      if (element.deliveries == MAX_DELIVERIES && !element.heldByRestricted) {
         fail(element);
+      }
+      if (restricted != null) {
+        replaceConsumer(consumerIsRestricted);
       }
     }
     assertThatThrownBy(delivery::acknowledge).isInstanceOf(OwnershipLostException.class);
