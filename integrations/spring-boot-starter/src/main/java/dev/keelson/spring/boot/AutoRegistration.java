@@ -1,12 +1,14 @@
 package dev.keelson.spring.boot;
 
 import dev.keelson.api.keys.DisplayText;
+import dev.keelson.api.status.StatusCode;
 import dev.keelson.client.Attempt;
 import dev.keelson.client.ClientClosedException;
 import dev.keelson.client.Coordination;
 import dev.keelson.client.Deadline;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
+import dev.keelson.client.KeyPermission;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.LeasedKey;
 import dev.keelson.spring.cloud.KeelsonDiscoveryClient;
@@ -43,6 +45,8 @@ final class AutoRegistration
   private final ApplicationRegistration registration;
   private final KeelsonProperties.Discovery settings;
   private final ApplicationContext context;
+  private final KeyPermission reading;
+  private final KeyPermission writing;
 
   private volatile @Nullable Thread thread;
   private volatile boolean ready;
@@ -51,6 +55,7 @@ final class AutoRegistration
   private volatile Runnable wakeUp = () -> {};
   private volatile @Nullable LeasedKey listed;
   private volatile String failure = "";
+  private volatile boolean denied;
 
   AutoRegistration(
       KeelsonClient client,
@@ -63,6 +68,9 @@ final class AutoRegistration
     this.registration = registration;
     this.settings = settings;
     this.context = context;
+    var instances = KeyRange.prefix(settings.prefixWithSlash() + registration.getServiceId() + "/");
+    this.reading = KeyPermission.read(client, instances);
+    this.writing = KeyPermission.write(client, instances);
   }
 
   /** Child contexts, such as those of the load balancer, publish their events here too. */
@@ -146,15 +154,16 @@ final class AutoRegistration
       if (failure.isEmpty() && !closed) {
         LOG.warn("Failed to register " + registration.getServiceId() + ", retrying: " + reason);
       }
+      denied = e.code() == StatusCode.PERMISSION_DENIED;
       failure = reason;
-      attempt.retryAfter(RETRY_PAUSE);
+      attempt.retryAfter(denied ? writing.remainingPause() : RETRY_PAUSE);
     }
     return closed ? Optional.of(true) : Optional.empty();
   }
 
   private void keepListed(Attempt attempt, KeelsonServiceInstance instance, Duration ttl) {
     LeasedKey key = listed;
-    if (key != null && client.kv().get(key.key()).isEmpty()) {
+    if (key != null && isGone(key, attempt)) {
       LOG.warn(
           "The registration of "
               + registration.getServiceId()
@@ -164,8 +173,9 @@ final class AutoRegistration
       key = null;
     }
     if (key == null) {
-      key = discovery.register(instance, ttl);
+      key = writing.require(() -> discovery.register(instance, ttl));
       listed = key;
+      attempt.retryNow(); // starts the watch, if the key may be read
       LOG.info("Registered " + instance.service() + " at " + instance.getUri());
       if (!wasListed) {
         wasListed = true;
@@ -176,7 +186,19 @@ final class AutoRegistration
                 () -> context.publishEvent(new InstanceRegisteredEvent<>(this, settings)));
       }
     }
-    attempt.retryOnDelete(KeyRange.single(key.key()));
+  }
+
+  private boolean isGone(LeasedKey key, Attempt attempt) {
+    return reading.ifGranted(
+        () -> {
+          boolean absent = client.kv().get(key.key()).isEmpty();
+          attempt.retryOnDelete(KeyRange.single(key.key()));
+          return absent;
+        },
+        () -> {
+          attempt.retryAfter(RETRY_PAUSE);
+          return !key.isRegistered();
+        });
   }
 
   private void deregister() {
@@ -195,6 +217,10 @@ final class AutoRegistration
     String reason = failure;
     if (key != null && key.isRegistered()) {
       return new HealthProbe("UP", Map.of("key", key.key().utf8()));
+    }
+    if (denied && !wasListed && !reason.isEmpty()) {
+      // An application that only looks up services works without the permission to register.
+      return new HealthProbe("UNKNOWN", Map.of("error", reason));
     }
     return ready && (key != null || !reason.isEmpty())
         ? new HealthProbe(

@@ -88,8 +88,7 @@ final class ConfigPreloader
     } catch (AccessDeniedException e) {
       throw new KeelsonConfigurationException(
           "Failed to import " + config.locations() + ": " + e.getMessage(),
-          "Check keelson.username and keelson.password. The user must be allowed to read "
-              + config.prefixes().stream().map(properties.getNamespace()::concat).toList(),
+          "Check keelson.username, keelson.password and the permissions of the user",
           e);
     } catch (KeelsonException e) {
       if (!config.missing().isEmpty()) {

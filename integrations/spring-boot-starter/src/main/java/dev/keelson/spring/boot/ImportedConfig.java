@@ -3,6 +3,7 @@ package dev.keelson.spring.boot;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.KeyPermission;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Txn;
@@ -112,7 +113,7 @@ final class ImportedConfig {
     return sources().stream().mapToLong(source -> source.revision).min().orElse(0);
   }
 
-  List<String> prefixes() {
+  private List<String> prefixes() {
     return locations().stream().flatMap(this::prefixes).distinct().toList();
   }
 
@@ -133,7 +134,9 @@ final class ImportedConfig {
   Set<String> read(KeelsonClient client, Consumer<KeelsonConfigurationException> onInvalid) {
     var reads = new LinkedHashMap<KeyRange, Get>();
     ranges().forEach(range -> reads.put(range, Get.range(range)));
-    TxnResult result = client.kv().run(Txn.of(reads.values().toArray(Get[]::new)));
+    TxnResult result =
+        KeyPermission.read(client, reads.keySet().toArray(KeyRange[]::new))
+            .require(() -> client.kv().run(Txn.of(reads.values().toArray(Get[]::new))));
     Function<KeyRange, List<KeyValue>> found =
         range -> result.of(Objects.requireNonNull(reads.get(range))).keyValues();
     var changed = new TreeSet<String>();

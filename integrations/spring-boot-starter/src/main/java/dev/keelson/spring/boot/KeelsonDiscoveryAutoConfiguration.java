@@ -6,6 +6,7 @@ import dev.keelson.spring.cloud.KeelsonReactiveDiscoveryClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -13,6 +14,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -58,6 +60,11 @@ public final class KeelsonDiscoveryAutoConfiguration {
           });
       return discovery;
     }
+
+    @Bean
+    static DiscoveryHealth keelsonDiscoveryHealth(ApplicationContext context) {
+      return new DiscoveryHealth(context);
+    }
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -74,8 +81,8 @@ public final class KeelsonDiscoveryAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     KeelsonReactiveDiscoveryClient keelsonReactiveDiscoveryClient(
-        KeelsonDiscoveryClient discovery) {
-      return new KeelsonReactiveDiscoveryClient(discovery);
+        KeelsonDiscoveryClient discovery, ObjectProvider<ReactiveDiscoveryClient> registries) {
+      return new KeelsonReactiveDiscoveryClient(discovery, registries);
     }
   }
 

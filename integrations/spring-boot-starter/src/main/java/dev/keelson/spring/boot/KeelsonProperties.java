@@ -371,6 +371,10 @@ public class KeelsonProperties {
       return prefix;
     }
 
+    String prefixWithSlash() {
+      return prefix.endsWith("/") ? prefix : prefix + "/";
+    }
+
     public void setPrefix(String prefix) {
       this.prefix = prefix;
     }

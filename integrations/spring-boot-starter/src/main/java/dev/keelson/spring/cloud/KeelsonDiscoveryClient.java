@@ -2,6 +2,7 @@ package dev.keelson.spring.cloud;
 
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
+import dev.keelson.client.KeyPermission;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.LeasedKey;
 import dev.keelson.client.cache.Cache;
@@ -27,6 +28,7 @@ public final class KeelsonDiscoveryClient implements DiscoveryClient, AutoClosea
 
   private final KeelsonClient client;
   private final String name;
+  private final KeyPermission reading;
   private final AtomicBoolean retrying = new AtomicBoolean();
   private volatile Consumer<List<String>> servicesListener = services -> {};
   private volatile boolean closed;
@@ -39,6 +41,7 @@ public final class KeelsonDiscoveryClient implements DiscoveryClient, AutoClosea
   public KeelsonDiscoveryClient(KeelsonClient client, String prefix) {
     this.client = client;
     this.name = prefix.endsWith("/") ? prefix.substring(0, prefix.length() - 1) : prefix;
+    this.reading = KeyPermission.read(client, KeyRange.prefix(name + "/"));
   }
 
   /** Registers an instance until the result is closed. See {@link ServiceRegistry#register}. */
@@ -96,19 +99,21 @@ public final class KeelsonDiscoveryClient implements DiscoveryClient, AutoClosea
       // A gateway looks up the services once, and then waits for a change.
       if (!retrying.getAndSet(true)) {
         var unused =
-            client
-                .coordination()
-                .retryInBackground("load " + name, this::loadUnlessClosed, () -> true);
+            client.coordination().retryInBackground("load " + name, () -> loadAgain(e), () -> true);
       }
       throw e;
     }
     return instances();
   }
 
-  private void loadUnlessClosed() {
-    if (!closed && !isLoaded()) {
-      load();
+  private void loadAgain(KeelsonException failure) {
+    if (closed || isLoaded()) {
+      return;
     }
+    if (!reading.remainingPause().isZero()) {
+      throw failure; // waits for the next retry without a call
+    }
+    load();
   }
 
   private void load() {
@@ -119,11 +124,11 @@ public final class KeelsonDiscoveryClient implements DiscoveryClient, AutoClosea
             reportServices();
           }
         };
-    var loaded =
+    var builder =
         Cache.of(client, KeyRange.prefix(name + "/"), KeelsonServiceInstance.CODEC)
             .index(BY_SERVICE, instance -> List.of(instance.service().toLowerCase(Locale.ROOT)))
-            .listener(listener)
-            .start();
+            .listener(listener);
+    var loaded = reading.require(builder::start);
     if (!cache.compareAndSet(null, loaded) || closed) {
       loaded.close();
     }

@@ -1,10 +1,12 @@
 package dev.keelson.spring.cloud;
 
+import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.KeelsonException;
 import java.util.List;
 import java.util.function.Supplier;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -15,10 +17,21 @@ import reactor.core.scheduler.Schedulers;
  */
 public final class KeelsonReactiveDiscoveryClient implements ReactiveDiscoveryClient {
   private final KeelsonDiscoveryClient discovery;
+  private final Iterable<ReactiveDiscoveryClient> registries;
 
   /** Creates the client without contacting the store. */
   public KeelsonReactiveDiscoveryClient(KeelsonDiscoveryClient discovery) {
+    this(discovery, List.of());
+  }
+
+  /**
+   * Creates the client for an application with several registries. If the user may not read this
+   * one, the lookup of a service that another one knows is empty instead of failing.
+   */
+  public KeelsonReactiveDiscoveryClient(
+      KeelsonDiscoveryClient discovery, Iterable<ReactiveDiscoveryClient> registries) {
     this.discovery = discovery;
+    this.registries = registries;
   }
 
   @Override
@@ -33,7 +46,21 @@ public final class KeelsonReactiveDiscoveryClient implements ReactiveDiscoveryCl
 
   @Override
   public Flux<ServiceInstance> getInstances(String serviceId) {
-    return lookUp(() -> discovery.getInstances(serviceId));
+    return lookUp(() -> discovery.getInstances(serviceId))
+        .onErrorResume(
+            AccessDeniedException.class,
+            denied ->
+                findElsewhere(serviceId).switchIfEmpty(Mono.error(denied)).then(Mono.empty()));
+  }
+
+  private Mono<ServiceInstance> findElsewhere(String serviceId) {
+    return Flux.fromIterable(registries)
+        .filter(
+            other ->
+                !(other instanceof KeelsonReactiveDiscoveryClient
+                    || other instanceof ReactiveCompositeDiscoveryClient))
+        .concatMap(other -> other.getInstances(serviceId))
+        .next();
   }
 
   /** Is empty until the store has responded once, so that a gateway can start during an outage. */
