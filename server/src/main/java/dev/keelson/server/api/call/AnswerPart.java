@@ -6,6 +6,9 @@ import java.util.Arrays;
 /**
  * A part of an encoded response that is too large to hold in memory. The parts of a response are
  * sent in order and without other responses between them, and reach the client as one message.
+ *
+ * <p>The response to a write must never be sent in parts, because clients retry a call whose
+ * response is cut short (MEM-stream).
  */
 public final class AnswerPart implements EncodedAnswer {
   private final byte[] bytes;

@@ -1,5 +1,6 @@
 package dev.keelson.server.api.grpc;
 
+import dev.keelson.server.api.call.AnswerPart;
 import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.MemoryReservation;
@@ -34,7 +35,7 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
   private int lastFrameBytes;
 
   private boolean announced;
-  private boolean headersSent;
+  private boolean endsWithinMessage;
   private boolean closed;
   private Status status = Status.OK;
   private Metadata trailers = new Metadata();
@@ -73,6 +74,7 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
       output.add((long) answers.capacity() - capacity - size);
     }
     unsentBytes += answers.readableBytes() - before;
+    endsWithinMessage = message instanceof AnswerPart part && !part.isLast();
     announce();
   }
 
@@ -101,23 +103,19 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
       return;
     }
     if (frame.isReadable()) {
-      writeHeaders();
       lastFrameBytes = Math.min(frame.readableBytes(), MAX_UNSENT_BYTES);
-      writeData(frame);
+      writeFrame(frame);
     }
     if (closed) {
-      writeEnd(
-          headersSent ? GrpcHeaders.last(status, trailers) : GrpcHeaders.alone(status, trailers));
+      writeStatus(status, trailers);
     }
   }
 
-  private void writeData(ByteBuf frame) {
+  private void writeFrame(ByteBuf frame) {
     int size = frame.readableBytes();
     int heldBytes = FRAME_BYTES + frame.capacity();
     output.add(FRAME_BYTES);
-    connection
-        .encoder()
-        .writeData(context, stream.id(), frame, 0, false, context.newPromise())
+    writeData(frame, endsWithinMessage)
         .addListener(
             unused -> {
               output.add(-heldBytes);
@@ -128,17 +126,6 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
   private void drop(ByteBuf frame) {
     output.add(-frame.capacity());
     frame.release();
-  }
-
-  private void writeHeaders() {
-    if (!headersSent) {
-      headersSent = true;
-      var unused =
-          connection
-              .encoder()
-              .writeHeaders(
-                  context, stream.id(), GrpcHeaders.FIRST, 0, false, context.newPromise());
-    }
   }
 
   private void taken(int size) {
@@ -154,10 +141,6 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
   void end(Status refusal) {
     drop(answers);
     answers = Unpooled.EMPTY_BUFFER;
-    writeEnd(
-        headersSent
-            ? GrpcHeaders.last(refusal, new Metadata())
-            : GrpcHeaders.alone(refusal, new Metadata()));
-    connection.flush(context);
+    super.end(refusal);
   }
 }

@@ -29,6 +29,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One gRPC call on its stream. What comes from the client is handled on the connection's thread;
@@ -67,6 +68,14 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R>
   private int requested;
 
   boolean requiresLeader;
+
+  /** Whether the client's library ignores trailers that follow an incomplete message. */
+  boolean needsReset;
+
+  private boolean headersSent;
+
+  /** The write of the last frame, if that ends within a message. */
+  private @Nullable ChannelFuture incomplete;
 
   /** Counts from the first message that has had no response; negative if there is none. */
   private int unansweredPolls = -1;
@@ -301,11 +310,67 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R>
   abstract void write();
 
   /** Sends the status in place of any answer that is not on its way yet. */
-  abstract void end(Status status);
+  void end(Status status) {
+    writeStatus(status, new Metadata());
+    connection.flush(context);
+  }
 
   /** Nothing may be written any more. */
   final boolean isOver() {
     return ending || over;
+  }
+
+  /** Writes messages or a part of one, after the response headers if they are still due. */
+  final ChannelFuture writeData(ByteBuf frame, boolean endsWithinMessage) {
+    var encoder = connection.encoder();
+    if (!headersSent) {
+      headersSent = true;
+      var unused =
+          encoder.writeHeaders(
+              context, stream.id(), GrpcHeaders.FIRST, 0, false, context.newPromise());
+    }
+    var sent = encoder.writeData(context, stream.id(), frame, 0, false, context.newPromise());
+    incomplete = endsWithinMessage ? sent : null;
+    return sent;
+  }
+
+  final boolean hasBegunResponse() {
+    return headersSent;
+  }
+
+  /** Ends the stream with a status, after everything that was written (MEM-stream). */
+  final void writeStatus(Status status, Metadata trailers) {
+    if (incomplete != null && needsReset) {
+      ending = true;
+      incomplete.addListener(
+          (ChannelFuture sent) ->
+              (sent.isSuccess() ? reset(resetCode(status)) : sent).addListener(this));
+    } else {
+      writeEnd(
+          headersSent ? GrpcHeaders.last(status, trailers) : GrpcHeaders.alone(status, trailers));
+    }
+  }
+
+  /**
+   * The code that grpc-go maps to this status. It retries a call after REFUSED_STREAM, which is
+   * safe because only the responses of reads and watches are sent in parts.
+   */
+  private static Http2Error resetCode(Status status) {
+    return switch (status.getCode()) {
+      case DEADLINE_EXCEEDED -> Http2Error.CANCEL; // the client's own deadline has passed too
+      case UNAVAILABLE -> Http2Error.REFUSED_STREAM;
+      case RESOURCE_EXHAUSTED -> Http2Error.ENHANCE_YOUR_CALM;
+      default -> Http2Error.INTERNAL_ERROR;
+    };
+  }
+
+  private ChannelFuture reset(Http2Error error) {
+    var sent =
+        connection
+            .encoder()
+            .writeRstStream(context, stream.id(), error.code(), context.newPromise());
+    context.flush();
+    return sent;
   }
 
   /** Writes the end of the stream. */
@@ -327,12 +392,7 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R>
   public final void operationComplete(ChannelFuture sent) {
     if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
       // What the client still sends is of no use (RFC 9113, section 8.1).
-      var unused =
-          connection
-              .encoder()
-              .writeRstStream(
-                  context, stream.id(), Http2Error.NO_ERROR.code(), context.newPromise());
-      context.flush();
+      var unused = reset(Http2Error.NO_ERROR);
     }
     if (sent.isSuccess()) {
       finish();

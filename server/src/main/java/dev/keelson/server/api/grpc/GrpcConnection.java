@@ -224,6 +224,7 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
     stream.setProperty(key, call);
     var metadata = GrpcHeaders.metadata(headers);
     call.requiresLeader = CallGate.needsLeader(metadata);
+    call.needsReset = GrpcHeaders.isFromGrpcGo(headers);
     var timeout = GrpcHeaders.timeout(headers);
     timeout.ifPresent(nanos -> call.expiresAt(deadlines.after(context, nanos)));
     var refusal = GrpcRefusals.of(headers);

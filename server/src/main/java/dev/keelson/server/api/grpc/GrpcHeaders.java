@@ -8,6 +8,7 @@ import io.grpc.InternalMetadata;
 import io.grpc.InternalStatus;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
@@ -59,6 +60,11 @@ final class GrpcHeaders {
   /** How long the client waits, in nanoseconds; empty if it does not say. */
   static OptionalLong timeout(Http2Headers headers) {
     return CallTimeout.nanos(text(headers.get(TIMEOUT)));
+  }
+
+  /** grpc-go appends its name to the application's user agent. */
+  static boolean isFromGrpcGo(Http2Headers headers) {
+    return AsciiString.contains(text(headers.get(HttpHeaderNames.USER_AGENT)), "grpc-go/");
   }
 
   /** What reads the request's compressed messages; empty if nothing does. */

@@ -1,5 +1,7 @@
 package dev.keelson.server.api.grpc;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.server.api.call.AnswerPart;
 import dev.keelson.server.api.call.ClientAccount.Use;
 import io.grpc.Decompressor;
@@ -9,20 +11,17 @@ import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
 
 /** A call with one answer, which may come from any thread; its parts, from the connection's. */
 final class SingleAnswerCall<R> extends GrpcCall<R> {
   /** These three are handed over to the connection's thread with the call. */
   private ByteBuf answer = Unpooled.EMPTY_BUFFER;
 
-  private boolean failed;
-  private Http2Headers end = GrpcHeaders.OK;
-
-  /** Whether the headers and a part of the answer were written. */
-  private boolean inParts;
+  private Status status = Status.OK;
+  private @Nullable Metadata trailers;
 
   private int unsentParts;
 
@@ -54,19 +53,11 @@ final class SingleAnswerCall<R> extends GrpcCall<R> {
     if (isOver()) {
       return;
     }
-    var encoder = connection.encoder();
-    if (!inParts) {
-      inParts = true;
-      var unused =
-          encoder.writeHeaders(
-              context, stream.id(), GrpcHeaders.FIRST, 0, false, context.newPromise());
-    }
     var frame = AnswerBytes.append(part, Unpooled.EMPTY_BUFFER, 0, this::responseBuffer);
     var output = connection.account().reservation(Use.OUTPUT);
     output.set(frame.capacity());
     unsentParts++;
-    encoder
-        .writeData(context, stream.id(), frame, 0, false, context.newPromise())
+    writeData(frame, !part.isLast())
         .addListener(
             unused -> {
               output.close();
@@ -78,16 +69,10 @@ final class SingleAnswerCall<R> extends GrpcCall<R> {
     connection.flush(context);
   }
 
-  private Http2Headers trailers(Status status, Metadata trailers) {
-    return inParts ? GrpcHeaders.last(status, trailers) : GrpcHeaders.alone(status, trailers);
-  }
-
   @Override
-  public void close(Status status, Metadata trailers) {
-    if (!status.isOk()) {
-      failed = true;
-      end = trailers(status, trailers);
-    }
+  public void close(Status end, Metadata last) {
+    status = end;
+    trailers = last;
     connection.ready(this);
   }
 
@@ -95,27 +80,17 @@ final class SingleAnswerCall<R> extends GrpcCall<R> {
   void write() {
     if (isOver()) {
       answer.release();
-    } else if (failed || inParts) {
+    } else if (!status.isOk()) {
       answer.release();
-      writeEnd(end);
+      writeStatus(status, requireNonNull(trailers));
+    } else if (hasBegunResponse()) {
+      writeEnd(GrpcHeaders.OK);
     } else if (connection.hasRoomFor(context, stream, answer)) {
       ending();
       connection.writeWhole(context, stream, answer, this);
     } else {
-      var encoder = connection.encoder();
-      int id = stream.id();
-      var unused =
-          encoder.writeHeaders(context, id, GrpcHeaders.FIRST, 0, false, context.newPromise());
-      var ignored =
-          encoder.writeData(
-              context, id, WholeAnswer.messageOf(answer), 0, false, context.newPromise());
-      writeEnd(end);
+      var unused = writeData(WholeAnswer.messageOf(answer), false);
+      writeEnd(GrpcHeaders.OK);
     }
-  }
-
-  @Override
-  void end(Status refusal) {
-    writeEnd(trailers(refusal, new Metadata()));
-    connection.flush(context);
   }
 }

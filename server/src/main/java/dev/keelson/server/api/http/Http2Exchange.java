@@ -230,11 +230,23 @@ final class Http2Exchange implements HttpExchange {
   @Override
   public void abort() {
     if (!finished && !over) {
-      var unused =
-          handler.resetStream(
-              context, stream.id(), Http2Error.INTERNAL_ERROR.code(), context.newPromise());
+      // A reset is not flow-controlled, and would overtake the pieces that wait for the window.
+      handler
+          .encoder()
+          .writeData(context, stream.id(), Unpooled.EMPTY_BUFFER, 0, false, context.newPromise())
+          .addListener(
+              sent -> {
+                if (sent.isSuccess()) {
+                  reset(Http2Error.INTERNAL_ERROR);
+                }
+              });
       handler.flush(context);
     }
+  }
+
+  private void reset(Http2Error error) {
+    var unused = handler.resetStream(context, stream.id(), error.code(), context.newPromise());
+    handler.flush(context);
   }
 
   @Override
@@ -277,10 +289,7 @@ final class Http2Exchange implements HttpExchange {
           end(sent.isSuccess());
           if (!received) {
             // What is still on its way is of no use (RFC 9113, section 8.1).
-            long code = Http2Error.NO_ERROR.code();
-            var ignored =
-                handler.encoder().writeRstStream(context, stream.id(), code, context.newPromise());
-            handler.flush(context);
+            reset(Http2Error.NO_ERROR);
           }
         });
   }

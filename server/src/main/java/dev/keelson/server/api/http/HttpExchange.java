@@ -29,7 +29,7 @@ public interface HttpExchange {
     send(piece);
   }
 
-  /** Ends the answer that was begun so that the client notices that it is incomplete. */
+  /** Ends the response after the pieces that were sent, so that it is visibly incomplete. */
   void abort();
 
   /** Ends the answer that was begun. */

@@ -156,7 +156,7 @@ final class OpenExchange implements HttpExchange {
   public void abort() {
     if (!finished) {
       finished = true;
-      close();
+      context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
   }
 
