@@ -104,10 +104,10 @@ final class RangeStreamCall implements AutoCloseable {
     if (status.isOk()) {
       return Optional.empty();
     }
-    if (calls.tokens().canRenew() && Failures.wantsToken(status)) {
+    if (calls.tokens().mayOvercome(status.getDescription())) {
       calls.tokens().refused(token);
       String why = String.valueOf(status.getDescription());
-      throw new UnavailableException(StatusCode.UNAUTHENTICATED, why); // a new token may help
+      throw new UnavailableException(StatusCode.UNAUTHENTICATED, why); // the scan resumes
     }
     KeelsonException failure = Failures.of(status, CallKind.LINEARIZABLE_READ, true);
     if (failure instanceof UnavailableException || failure instanceof OverloadedException) {

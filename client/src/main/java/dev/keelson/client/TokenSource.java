@@ -19,6 +19,8 @@ final class TokenSource {
   /** The token of a cluster without authentication. */
   private static final String NOT_NEEDED = "";
 
+  private static final int JWT_PARTS = 3;
+
   private final @Nullable Supplier<CompletableFuture<Credentials>> credentials;
 
   /** For a client without credentials. */
@@ -51,6 +53,20 @@ final class TokenSource {
   /** Whether a refused token can be replaced. */
   boolean canRenew() {
     return credentials != null;
+  }
+
+  /**
+   * Whether a retry can succeed after a refusal with this text (LR16). A change of users or roles
+   * fails the calls in progress whatever identifies their caller, but it only outdates a JWT.
+   */
+  boolean mayOvercome(@Nullable String refusal) {
+    String text = String.valueOf(refusal);
+    if (text.endsWith(EtcdError.AUTH_OLD_REVISION.message())) {
+      return given.split("\\.", -1).length != JWT_PARTS;
+    }
+    return canRenew()
+        && (text.endsWith(EtcdError.INVALID_AUTH_TOKEN.message())
+            || text.endsWith(EtcdError.USER_EMPTY.message()));
   }
 
   /** Credentials whose password can change. */

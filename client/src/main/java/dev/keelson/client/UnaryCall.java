@@ -248,7 +248,7 @@ final class UnaryCall<Q, R, T> {
   }
 
   private boolean refusedToken(Status status, String token) {
-    if (!calls.tokens().canRenew() || !Failures.wantsToken(status) || aborted) {
+    if (!calls.tokens().mayOvercome(status.getDescription()) || aborted) {
       return false;
     }
     calls.tokens().refused(token);
@@ -262,6 +262,10 @@ final class UnaryCall<Q, R, T> {
     }
     if (Failures.isOverload(status)) {
       return true;
+    }
+    if (Failures.is(status, EtcdError.AUTH_OLD_REVISION)) {
+      // A series of changes to users or roles can fail many attempts in a row.
+      return calls.tokens().mayOvercome(status.getDescription());
     }
     if (Failures.is(status, EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
       return call.endpoint() == null && calls.pool().size() > 1;

@@ -354,7 +354,7 @@ final class WatchStreams {
         List.of(EtcdError.INVALID_AUTH_TOKEN, EtcdError.AUTH_OLD_REVISION, EtcdError.USER_EMPTY)
             .stream()
             .anyMatch(error -> reason.contains(error.message()));
-    if (token && calls.tokens().canRenew() && watch.refusedAgain() <= MOST_REFUSALS) {
+    if (calls.tokens().mayOvercome(reason) && watch.refusedAgain() <= MOST_REFUSALS) {
       watch.state(State.WAITING);
       calls.tokens().refused(on.token());
       on.abandon("the authentication token is no longer valid");

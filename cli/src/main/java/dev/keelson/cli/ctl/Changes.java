@@ -62,15 +62,17 @@ final class Changes {
         open = stream;
         while (true) {
           var response = ResponseReader.watch(stream.next());
-          reconnects.succeeded();
           if (response.fields().getCanceled()) {
-            if (!triedLogin && wantsToken(reason(response.fields())) && logIn()) {
+            String reason = reason(response.fields());
+            if ((!triedLogin || reconnects.isAuthChange(reason)) && wantsToken(reason) && logIn()) {
               triedLogin = true;
+              reconnects.pause();
               break;
             }
             receiver.take(response);
             return;
           }
+          reconnects.succeeded();
           triedLogin = false;
           take(response, receiver);
         }
