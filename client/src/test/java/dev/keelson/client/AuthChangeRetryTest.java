@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(120)
 @Tag("full")
 @Tag("safety")
+@Tag("LR16")
 class AuthChangeRetryTest {
   private static final EtcdError OLD = EtcdError.AUTH_OLD_REVISION;
 

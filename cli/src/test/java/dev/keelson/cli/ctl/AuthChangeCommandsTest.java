@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 @Tag("full")
 @Tag("safety")
+@Tag("LR16")
 class AuthChangeCommandsTest {
   private static final String OLD = EtcdError.AUTH_OLD_REVISION.message();
   private static final ResponseHeader HEADER = ResponseHeader.newBuilder().setRevision(7).build();

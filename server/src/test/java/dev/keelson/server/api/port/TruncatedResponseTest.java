@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 @Tag("full")
 @Tag("safety")
+@Tag("MEM-stream")
 class TruncatedResponseTest {
   private static final String GO = "kube-apiserver grpc-go/1.83.2";
   private static final String JAVA = "grpc-java-netty/1.85.1";
