@@ -104,6 +104,15 @@ class TemplateTest {
       case WIPED_DISK -> List.of("starts refused on a wiped disk");
       case LYING_DISK -> List.of("starts refused after the disk had lied");
       case POWER_LOSS_AHEAD_OF_THE_WAL -> List.of("starts with a store ahead of the WAL");
+      case DAMAGE ->
+          List.of(
+              "damaged messages refused", "disk FLIP at a read, LOG", "starts refused over damage");
+      default -> reachedByClients(template);
+    };
+  }
+
+  private static List<String> reachedByClients(Template template) {
+    return switch (template) {
       case QUOTA ->
           List.of(
               "stores closed by an alarm", "stores opened", "writes rejected for lack of space");
@@ -127,9 +136,7 @@ class TemplateTest {
               "elections won",
               "lock keys that a retry took over",
               "leases that ended during a wait for a lock");
-      case DAMAGE ->
-          List.of(
-              "damaged messages refused", "disk FLIP at a read, LOG", "starts refused over damage");
+      default -> throw new AssertionError("list the events that " + template + " must reach");
     };
   }
 }
