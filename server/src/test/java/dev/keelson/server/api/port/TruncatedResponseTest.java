@@ -58,6 +58,8 @@ class TruncatedResponseTest {
 
   private final AtomicInteger openedViews = new AtomicInteger();
   private final AtomicInteger closedViews = new AtomicInteger();
+
+  @SuppressWarnings("NullAway.Init") // each test starts its own
   private TestPort port;
 
   @AfterEach
@@ -175,9 +177,15 @@ class TruncatedResponseTest {
       int length = EVERYTHING_AS_JSON.length();
       if (webSocket) {
         out.write(
-            ("GET /v3/kv/range HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\n"
-                    + "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
-                    + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n")
+            """
+            GET /v3/kv/range HTTP/1.1\r
+            Host: localhost\r
+            Connection: Upgrade\r
+            Upgrade: websocket\r
+            Sec-WebSocket-Version: 13\r
+            Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r
+            \r
+            """
                 .getBytes(ISO_8859_1));
         assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 101");
         out.write(new byte[] {(byte) 0x81, (byte) (0x80 | length), 0, 0, 0, 0}); // masked text
