@@ -1,6 +1,7 @@
 package dev.keelson.client;
 
 import dev.keelson.api.keys.EscapingLogger;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A permission that only some features of a recipe need. Applications need this class only to write
@@ -27,6 +29,7 @@ public final class KeyPermission {
   private long pauseNanos;
 
   private long deniedAtNanos;
+  private volatile @Nullable AccessDeniedException lastRequired;
 
   KeyPermission(Supplier<String> description, LongSupplier nanoTime) {
     this.description = description;
@@ -77,8 +80,21 @@ public final class KeyPermission {
       recordDenial();
       var named = new AccessDeniedException(e.code(), e.getMessage() + ": the user needs " + this);
       named.initCause(e);
+      lastRequired = named;
       throw named;
     }
+  }
+
+  /**
+   * As {@link #require}, for calls that are retried in the background. During a pause, throws the
+   * last exception again without a call.
+   */
+  public <T> T requireUnlessPaused(Supplier<T> calls) {
+    AccessDeniedException last = lastRequired;
+    if (last != null && !remainingPause().isZero()) {
+      throw last;
+    }
+    return require(calls);
   }
 
   /** Runs calls that need this permission, or the alternative if they are denied or paused. */
@@ -139,9 +155,10 @@ public final class KeyPermission {
     pauseNanos = 0;
   }
 
-  /** A failed login has another code. */
-  private static boolean isDenial(AccessDeniedException failure) {
-    return failure.code() == StatusCode.PERMISSION_DENIED;
+  /** Returns whether a permission is missing, unlike after a failed login or a quota's block. */
+  public static boolean isDenial(KeelsonException failure) {
+    return failure.code() == StatusCode.PERMISSION_DENIED
+        && String.valueOf(failure.getMessage()).contains(EtcdError.PERMISSION_DENIED.message());
   }
 
   @Override

@@ -116,7 +116,7 @@ public final class LeasedKey implements AutoCloseable {
     lock.lock();
     try {
       if (missing || lease.hasEnded()) {
-        repairing.require(this::repair);
+        repairing.requireUnlessPaused(this::repair);
       } else if (!repairing.ifGranted(this::repair, () -> false)) {
         monitor.pause(repairing.remainingPause()); // the watch is denied too
       }

@@ -12,12 +12,14 @@ import org.junit.jupiter.api.Test;
 
 @Tag("safety")
 class KeyPermissionTest {
+  private static final String DENIED = "etcdserver: permission denied";
+
   private long seconds;
   private final KeyPermission permission =
       new KeyPermission(() -> "it", () -> Duration.ofSeconds(seconds).toNanos());
 
   private String deny() {
-    throw new AccessDeniedException(StatusCode.PERMISSION_DENIED, "denied");
+    throw new AccessDeniedException(StatusCode.PERMISSION_DENIED, DENIED);
   }
 
   @Test
@@ -42,12 +44,36 @@ class KeyPermissionTest {
   void requiredCallsAreNeverSkippedAndDoNotExtendThePause() {
     for (int i = 0; i < 3; i++) {
       assertThatThrownBy(() -> permission.require(this::deny))
-          .hasMessage("denied: the user needs it");
+          .hasMessage(DENIED + ": the user needs it");
     }
 
     assertThat(permission.remainingPause()).hasSeconds(1);
     assertThat(permission.require(() -> "with")).isEqualTo("with");
     assertThat(permission.remainingPause()).isZero();
+  }
+
+  @Test
+  void backgroundCallsFailWithoutACallDuringAPause() {
+    Supplier<String> granted = () -> "with";
+    assertThatThrownBy(() -> permission.requireUnlessPaused(this::deny))
+        .hasMessageContaining("needs");
+    assertThatThrownBy(() -> permission.requireUnlessPaused(granted)).hasMessageContaining("needs");
+
+    seconds++;
+
+    assertThat(permission.requireUnlessPaused(granted)).isEqualTo("with");
+  }
+
+  @Test
+  void blockOfAQuotaIsNoMissingPermission() {
+    var block = new AccessDeniedException(StatusCode.PERMISSION_DENIED, "blocked by the quota");
+    Supplier<String> blocked =
+        () -> {
+          throw block;
+        };
+
+    assertThatThrownBy(() -> permission.require(blocked)).isSameAs(block);
+    assertThatThrownBy(() -> permission.ifGranted(blocked, () -> "without")).isSameAs(block);
   }
 
   @Test
@@ -60,7 +86,7 @@ class KeyPermissionTest {
 
     assertThatThrownBy(() -> permission.require(failedLogin)).isSameAs(login);
     assertThatThrownBy(() -> permission.ifGranted(failedLogin, () -> "without")).isSameAs(login);
-    assertThatThrownBy(() -> permission.ifGranted(this::deny, this::deny)).hasMessage("denied");
+    assertThatThrownBy(() -> permission.ifGranted(this::deny, this::deny)).hasMessage(DENIED);
     assertThat(permission.remainingPause()).isZero();
   }
 }

@@ -1,7 +1,6 @@
 package dev.keelson.spring.boot;
 
 import dev.keelson.api.keys.DisplayText;
-import dev.keelson.api.status.StatusCode;
 import dev.keelson.client.Attempt;
 import dev.keelson.client.ClientClosedException;
 import dev.keelson.client.Coordination;
@@ -154,9 +153,10 @@ final class AutoRegistration
       if (failure.isEmpty() && !closed) {
         LOG.warn("Failed to register " + registration.getServiceId() + ", retrying: " + reason);
       }
-      denied = e.code() == StatusCode.PERMISSION_DENIED;
+      denied = KeyPermission.isDenial(e);
       failure = reason;
-      attempt.retryAfter(denied ? writing.remainingPause() : RETRY_PAUSE);
+      Duration pause = writing.remainingPause();
+      attempt.retryAfter(pause.isZero() ? RETRY_PAUSE : pause);
     }
     return closed ? Optional.of(true) : Optional.empty();
   }
