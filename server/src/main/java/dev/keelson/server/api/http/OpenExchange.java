@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 /** The answer of one request. Confined to the connection's thread. */
 final class OpenExchange implements HttpExchange {
   private static final long LINGER_MILLIS = 1_000;
+  private static final long ABORT_TIMEOUT_SECONDS = 60;
 
   private final ChannelHandlerContext context;
   private final HttpRequest request;
@@ -156,8 +157,21 @@ final class OpenExchange implements HttpExchange {
   public void abort() {
     if (!finished) {
       finished = true;
-      context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+      closeWhenSent(context);
     }
+  }
+
+  /** Closes a connection after its pending output, or after a timeout if nobody reads it. */
+  static void closeWhenSent(ChannelHandlerContext context) {
+    Runnable close =
+        () -> {
+          var unused = context.close();
+        };
+    var timeout = context.executor().schedule(close, ABORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    context
+        .writeAndFlush(Unpooled.EMPTY_BUFFER)
+        .addListener(unused -> timeout.cancel(false))
+        .addListener(ChannelFutureListener.CLOSE);
   }
 
   @Override

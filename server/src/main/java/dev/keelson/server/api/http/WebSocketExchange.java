@@ -195,7 +195,7 @@ final class WebSocketExchange implements HttpExchange {
 
   @Override
   public void abort() {
-    connection.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    OpenExchange.closeWhenSent(connection);
   }
 
   @Override
