@@ -2,12 +2,16 @@ package dev.keelson.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.Pasted;
+import dev.keelson.cli.ctl.RunningCommand;
 import dev.keelson.cli.transfer.TransferContract;
 import dev.keelson.machine.net.ReservedPort;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -41,7 +45,27 @@ class EtcdTransferTest extends TransferContract {
     Files.writeString(file(), ok("get /a/ --prefix -w json"));
     ok("put /a/b/1 new");
 
-    assertThat(ok("import FILE --yes")).containsAnyOf(" -- /a/b/ > ", "keelson undo 4");
+    assertThat(ok("import FILE --yes")).containsAnyOf("export /a/b/ --at=3 > ", "keelson undo 4");
+  }
+
+  @Test
+  void conflictOfEditOffersCommandsThatEtcdHas() throws Exception {
+    Path pipe = directory.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    var environment = new HashMap<>(environment());
+    environment.put("EDITOR", "cat " + pipe + " >");
+    var edit = RunningCommand.start(environment, "edit", "/k");
+    try (var typing = Files.newOutputStream(pipe)) { // opens once the editor reads
+      ok("put /k theirs");
+      typing.write('m');
+    }
+    String said = edit.awaitEnd().said();
+    var shell = new Pasted(directory, environment(), "");
+
+    assertThat(shell.follow(said, "get")).isEqualTo("/k\ntheirs\n");
+    shell.follow(said, "put");
+    assertThat(ok("get /k")).isEqualTo("/k\nm\n");
+    Files.delete(Path.of(said.replaceFirst("(?s).* < (\\S+)\n.*", "$1")));
   }
 
   @AfterEach

@@ -2,6 +2,8 @@ package dev.keelson.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.Alarms;
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.cli.up.ConsoleTraining;
 import dev.keelson.member.testing.Etcdctl;
 import dev.keelson.member.testing.External;
@@ -47,18 +49,39 @@ class UpProcessTest {
       assertThat(up.lines()).anyMatch(line -> line.startsWith("3 members serve after"));
       // None if the leader did not answer within a second: its name is not known then.
       assertThat(up.lines()).filteredOn(line -> line.endsWith("  leader")).hasSizeLessThan(2);
-      assertPrints("OK\n", "put", "greeting", "hello");
+      assertPrints("OK\n", "put", "greeting", "first");
       for (var member : up.children()) {
         Awaitility.await().untilAsserted(() -> assertRequestsGoBeforeCompiler(member.pid()));
       }
+      String greeting = String.join("\n", up.lines());
+      String variables =
+          greeting
+              .lines()
+              .filter(line -> line.startsWith("  export "))
+              .collect(Collectors.joining("\n", "", "\n"));
+      assertEventually(variables + Pasted.offered(greeting, "put"), "OK");
+      assertEventually(variables + Pasted.offered(greeting, "get"), "hello");
+      assertEventually(variables + Pasted.offered(greeting, "status"), "m3");
+      Alarms.raise("127.0.0.1:" + base);
       stop(up);
     }
     // The directory has the cluster's ports and size.
     try (var up = KeelsonProcess.start(scratch, "up")) {
       up.awaitLine("Ctrl-C stops all members.");
+      up.awaitLine("the CORRUPT alarm is active");
+      assertEventually(Pasted.offered(String.join("\n", up.lines()), "alarm disarm"), "");
+      assertPrints("OK\n", "put", "written", "again");
       assertPrints("greeting\nhello\n", "get", "greeting");
       stop(up);
     }
+  }
+
+  /** A busy machine may cause an election, during which a command fails. */
+  private void assertEventually(String line, String expected) {
+    var shell = Pasted.typing(scratch, Map.of());
+    Awaitility.await()
+        .atMost(KeelsonProcess.PATIENCE)
+        .untilAsserted(() -> assertThat(shell.succeed(line)).contains(expected));
   }
 
   private static void assertRequestsGoBeforeCompiler(long member) throws IOException {

@@ -70,11 +70,6 @@ public final class Ctl {
         e.report().forEach(terminal::say);
       }
       return e.exitCode();
-    } catch (KeelsonException e) {
-      terminal.say("Error: " + Failures.line(call.program(), e));
-      // etcdctl logs in before the call, as a part of connecting.
-      boolean login = EtcdError.AUTH_FAILED.message().equals(e.getMessage());
-      return call.isEtcdctl() && login ? CtlException.BAD_CONNECTION : CtlException.FAILED;
     } catch (StatusRuntimeException e) {
       String reason = Failures.line(call.program(), e.getStatus());
       terminal.say("Error: the response is incomplete: " + reason);
@@ -115,6 +110,7 @@ public final class Ctl {
       terminal.out().text(new Help(call.program()).of(command));
       return 0;
     }
+    var followUp = FollowUp.of(arguments);
     if (!command.isLocal()) {
       Variables.fill(arguments, command, call, terminal);
       askForPassword(arguments, call, terminal);
@@ -128,8 +124,20 @@ public final class Ctl {
       throw new CtlException(
           CtlException.BAD_FEATURE, settings.format().text() + " not supported as output format");
     }
-    try (var session = new Session(call, settings, terminal)) {
+    if (call.isEtcdctl() && call.environment().containsKey(Variables.OWN_ENDPOINTS)) {
+      // An offered command runs as keelson, which reads the variable that etcdctl ignores.
+      followUp = followUp.at(settings.endpoints());
+    }
+    try (var session = new Session(call, settings, terminal, followUp)) {
       return command.run(arguments, session);
+    } catch (CtlException e) {
+      throw e.completed(followUp);
+    } catch (KeelsonException e) {
+      // etcdctl logs in before the call, as a part of connecting.
+      boolean login = EtcdError.AUTH_FAILED.message().equals(e.getMessage());
+      throw new CtlException(
+          call.isEtcdctl() && login ? CtlException.BAD_CONNECTION : CtlException.FAILED,
+          followUp.in(Failures.line(call.program(), e)));
     }
   }
 }

@@ -59,6 +59,13 @@ public final class CtlException extends Exception {
     return failure;
   }
 
+  /** The same failure, with the connection flags in the commands that it offers. */
+  CtlException completed(FollowUp followUp) {
+    var failure = new CtlException(exitCode, followUp.in(line()));
+    failure.keepsLineBreaks = keepsLineBreaks;
+    return failure;
+  }
+
   /** The lines to print. */
   List<String> report() {
     String text = "Error: " + line();

@@ -2,7 +2,7 @@ package dev.keelson.cli.ctl;
 
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.KVGrpc;
-import java.util.ArrayList;
+import dev.keelson.server.support.ShellCommand;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -47,18 +47,19 @@ final class DelCommand implements CtlCommand {
     if (!request.getRangeEnd().isEmpty()
         && !session.call().isEtcds()
         && deleted.fields().getDeleted() > 0
-        && Prompt.isPossible(session.terminal())) {
+        && Prompt.isPossible(session.terminal())
+        && !FollowUp.isEtcd(session)) {
       suggestUndo(deleted.fields().getHeader().getRevision(), arguments, session);
     }
     return 0;
   }
 
   private static void suggestUndo(long revision, Arguments arguments, Session session) {
-    var words = new ArrayList<>(List.of("undo", Long.toString(revision)));
+    var undo = ShellCommand.of("keelson undo", Long.toString(revision));
     if (arguments.isOn(KeySpan.PREFIX.name()) && FollowUp.mayBeRestricted(arguments)) {
-      words.add("--prefix=" + arguments.words().getFirst());
+      undo = undo.with("--prefix=" + arguments.words().getFirst());
     }
-    session.terminal().say("To undo this delete: " + FollowUp.command(session, arguments, words));
+    session.terminal().say("To undo this delete: " + session.followUp().command(undo));
   }
 
   /** Warns about two keys, which mean a range: many users mean just these two keys. */

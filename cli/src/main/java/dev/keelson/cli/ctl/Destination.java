@@ -33,11 +33,19 @@ public final class Destination {
   }
 
   /**
-   * The settings for it.
+   * Opens a session with it.
    *
    * @param usual the login if no flag names one
    */
-  public static Settings settings(
+  public static Session session(
+      List<String> named, Arguments arguments, Session own, Optional<Settings.Login> usual)
+      throws CtlException {
+    return own.with(
+        settings(named, arguments, own.settings(), usual),
+        own.followUp().ofDestination(arguments, named));
+  }
+
+  private static Settings settings(
       List<String> named, Arguments arguments, Settings own, Optional<Settings.Login> usual)
       throws CtlException {
     String user = arguments.text("dest-user");

@@ -6,10 +6,12 @@ import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.server.backup.Scratch;
+import dev.keelson.server.support.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +19,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** {@code edit}: changes a value in the user's editor, and saves it with compare-and-swap. */
 public final class EditCommand implements CtlCommand {
@@ -57,48 +58,14 @@ public final class EditCommand implements CtlCommand {
     session.requireCluster(found.getHeader().getClusterId());
     KeyValue stored =
         found.getKvsCount() == 0 ? KeyValue.newBuilder().setKey(key).build() : found.getKvs(0);
-    ByteString before = stored.getValue();
-    if (!before.isValidUtf8() || before.toStringUtf8().indexOf(0) >= 0) {
+
+    if (!EditedText.isText(stored.getValue())) {
       throw CtlException.failed(
           Escaped.line(key)
               + " has a binary value, which an editor would corrupt. Use keelson put with a file");
     }
     try {
-      Path draft = draft(key, before);
-      boolean keep = false;
-      try {
-        Optional<ByteString> value = Optional.empty();
-        while (value.isEmpty()) {
-          int exitCode = edit(draft, session);
-          ByteString after = ByteString.copyFrom(Files.readAllBytes(draft));
-          keep = !after.equals(before);
-          if (exitCode != 0) {
-            throw CtlException.failed(
-                "nothing was saved, because the editor exited with code " + exitCode);
-          }
-          value =
-              arguments.isOn("exact")
-                  ? Optional.of(after)
-                  : checked(before, after, session.terminal());
-        }
-        save(stored, value.get(), arguments, session);
-        keep = false;
-      } finally {
-        if (keep) {
-          var words = new ArrayList<>(List.of("put", "--", RawText.of(key)));
-          words.addAll(1, stored.getLease() == 0 ? List.of() : List.of("--ignore-lease"));
-          String put = FollowUp.command(session, arguments, words);
-          session
-              .terminal()
-              .say(
-                  "Your text is kept. To write it anyway: "
-                      + put
-                      + " < "
-                      + FollowUp.quoted(draft.toString()));
-        } else {
-          Files.deleteIfExists(draft);
-        }
-      }
+      new Draft(stored, arguments.isOn("exact"), session).editAndSave();
     } catch (IOException e) {
       throw CtlException.failed(
           "cannot use a temporary file: " + e + ". Set TMPDIR to a writable directory");
@@ -133,53 +100,124 @@ public final class EditCommand implements CtlCommand {
     return Programs.start(command, Map.of(), session.call()).onExit().join().exitValue();
   }
 
-  /** Returns empty if the user wants to correct the text. */
-  private static Optional<ByteString> checked(
-      ByteString before, ByteString after, Terminal terminal) throws CtlException {
-    var problem = EditedText.problem(before, after);
-    if (problem.isEmpty()) {
-      return Optional.of(
-          EditedText.value(
-              before,
-              after,
-              what ->
-                  terminal.say(
-                      "Note: removed " + what + ", which editors add. Add --exact to keep it.")));
-    }
-    if (Prompt.isPossible(terminal)
-        && Prompt.confirms(terminal, "Cannot save: " + problem.get() + ". Edit it again?")) {
-      return Optional.empty();
-    }
-    throw CtlException.failed(
-        "nothing was saved, because " + problem.get() + ". To save it as it is, add --exact");
-  }
+  /** The file in which one value is edited. */
+  private static final class Draft {
+    private final KeyValue stored;
+    private final boolean exact;
+    private final Session session;
+    private final Path file;
 
-  private static void save(KeyValue stored, ByteString value, Arguments arguments, Session session)
-      throws CtlException {
-    if (value.equals(stored.getValue())) {
-      session.out().line("No changes.");
-      return;
+    /** The bytes that a save stores. */
+    private ByteString value;
+
+    private boolean keyExists;
+
+    Draft(KeyValue stored, boolean exact, Session session) throws IOException {
+      this.stored = stored;
+      this.exact = exact;
+      this.session = session;
+      this.file = draft(stored.getKey(), stored.getValue());
+      this.value = stored.getValue();
+      this.keyExists = stored.getModRevision() != 0;
     }
-    var request = TxnRequest.newBuilder();
-    request
-        .addCompareBuilder()
-        .setKey(stored.getKey())
-        .setTarget(Compare.CompareTarget.MOD)
-        .setModRevision(stored.getModRevision());
-    request
-        .addSuccessBuilder()
-        .getRequestPutBuilder()
-        .setKey(stored.getKey())
-        .setValue(value)
-        .setIgnoreLease(stored.getLease() != 0);
-    var response = session.change(KVGrpc.getTxnMethod(), request.build());
-    if (!response.getSucceeded()) {
-      String history =
-          FollowUp.command(
-              session, arguments, List.of("history", "--", RawText.of(stored.getKey())));
-      throw CtlException.failed(
-          "nothing was saved, because the key has changed since you opened it. See: " + history);
+
+    void editAndSave() throws CtlException, IOException {
+      try {
+        editUntilValid();
+        save();
+      } catch (CtlException | RuntimeException e) {
+        keep(EtcdError.OTHER_CLUSTER.message().equals(e.getMessage()));
+        throw e;
+      }
+      Files.deleteIfExists(file);
     }
-    session.out().line("Saved as revision " + response.getHeader().getRevision() + ".");
+
+    private void editUntilValid() throws CtlException, IOException {
+      var terminal = session.terminal();
+      while (true) {
+        int exitCode = edit(file, session);
+        var text = ByteString.copyFrom(Files.readAllBytes(file));
+        var removed = new ArrayList<String>();
+        value =
+            exact || !EditedText.isText(text)
+                ? text
+                : EditedText.value(stored.getValue(), text, removed::add);
+        for (String what : removed) {
+          terminal.say("Note: removed " + what + ", which editors add. Add --exact to keep it.");
+        }
+        if (exitCode != 0) {
+          throw CtlException.failed(
+              "nothing was saved, because the editor exited with code " + exitCode);
+        }
+        var problem = EditedText.problem(stored.getValue(), text);
+        if (exact || problem.isEmpty()) {
+          return;
+        }
+        if (!Prompt.isPossible(terminal)
+            || !Prompt.confirms(terminal, "Cannot save: " + problem.get() + ". Edit it again?")) {
+          throw CtlException.failed(
+              "nothing was saved, because " + problem.get() + ". To save it as it is, add --exact");
+        }
+      }
+    }
+
+    private void save() throws CtlException {
+      if (value.equals(stored.getValue())) {
+        session.out().line("No changes.");
+        return;
+      }
+      var request = TxnRequest.newBuilder();
+      request
+          .addCompareBuilder()
+          .setKey(stored.getKey())
+          .setTarget(Compare.CompareTarget.MOD)
+          .setModRevision(stored.getModRevision());
+      request
+          .addSuccessBuilder()
+          .getRequestPutBuilder()
+          .setKey(stored.getKey())
+          .setValue(value)
+          .setIgnoreLease(stored.getLease() != 0);
+      request
+          .addFailureBuilder()
+          .getRequestRangeBuilder()
+          .setKey(stored.getKey())
+          .setCountOnly(true);
+      var response = session.change(KVGrpc.getTxnMethod(), request.build());
+      if (!response.getSucceeded()) {
+        keyExists = response.getResponses(0).getResponseRange().getCount() > 0;
+        String name = FollowUp.isEtcd(session) ? "keelson get" : "keelson history";
+        throw CtlException.failed(
+            "nothing was saved, because the key has changed since you opened it. See: "
+                + session.followUp().command(ShellCommand.of(name, RawText.of(stored.getKey()))));
+      }
+      session.out().line("Saved as revision " + response.getHeader().getRevision() + ".");
+    }
+
+    /** Leaves the value in the file, and offers the command that stores it as a save would. */
+    private void keep(boolean isOtherCluster) throws IOException {
+      if (value.equals(stored.getValue())) {
+        Files.deleteIfExists(file);
+        return;
+      }
+      Files.write(file, value.toByteArray());
+      String path = ShellCommand.quote(file.toString());
+      if (isOtherCluster) {
+        session.terminal().say("Your text is kept in " + path);
+        return;
+      }
+      // put refuses an empty standard input, and --ignore-lease for a key that does not exist.
+      String key = RawText.of(stored.getKey());
+      var put =
+          ShellCommand.of("keelson put", value.isEmpty() ? List.of(key, "") : List.of(key))
+              .with(keyExists ? List.of("--ignore-lease") : List.of());
+      session
+          .terminal()
+          .say(
+              "Your text is kept. To write it anyway: "
+                  + session.followUp().command(put)
+                  + " < "
+                  + path);
+    }
   }
 }

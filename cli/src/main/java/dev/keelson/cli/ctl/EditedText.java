@@ -22,6 +22,11 @@ final class EditedText {
 
   private EditedText() {}
 
+  /** Whether the file is UTF-8 without zero bytes. */
+  static boolean isText(ByteString file) {
+    return file.isValidUtf8() && file.toStringUtf8().indexOf(0) < 0;
+  }
+
   /** Returns why the file cannot be saved; empty if it can. */
   static Optional<String> problem(ByteString before, ByteString file) {
     int invalid =
@@ -43,7 +48,7 @@ final class EditedText {
         : Optional.empty();
   }
 
-  /** Returns the value for a file that has no problem. */
+  /** Returns the value for a file that is text. */
   static ByteString value(ByteString stored, ByteString file, Consumer<String> removed) {
     String before = stored.toStringUtf8();
     String text = file.toStringUtf8();

@@ -163,7 +163,7 @@ final class MaintenanceCommands {
             .toList();
     if (named.size() > 1) {
       throw CtlException.badArgs(
-          "several members are named '" + text + "'; use an ID from keelson member list");
+          "several members are named '" + text + "'; use an ID from `keelson member list`");
     }
     return named.isEmpty() ? Ids.member(text) : named.getFirst().getID();
   }

@@ -59,16 +59,16 @@ final class MakeMirrorCommand implements CtlCommand {
       throw CtlException.badArgs("--max-txn-ops=" + operations + ": must be at least 1");
     }
     ByteString prefix = RawText.bytes(arguments.text("prefix"));
-    var there =
-        Destination.settings(List.of(endpoint), arguments, session.settings(), Optional.empty());
-    try (var destination = session.with(there)) {
+    var destination = Destination.session(List.of(endpoint), arguments, session, Optional.empty());
+    try (destination) {
       var target = new MirrorTarget(destination, prefix, newPrefix(arguments, prefix), operations);
       session.terminateOnSignal();
       countAloud(target, session);
       new Mirror(session, prefix, target).run(arguments.number("rev"));
       throw CtlException.failed("the watch was canceled");
     } catch (KeelsonException e) {
-      throw CtlException.failed(session.line(e));
+      // Only the errors of writes offer a command.
+      throw CtlException.failed(destination.line(e));
     } catch (InterruptedException e) {
       throw CtlException.interrupted();
     }

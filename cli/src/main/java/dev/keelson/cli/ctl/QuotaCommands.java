@@ -95,7 +95,9 @@ final class QuotaCommands {
     var _ = await(session, session.client().raw().change(QuotaGrpc.getSetMethod(), request));
     var counted = rule.hasClient() ? fetch(session, 1) : awaitCount(session);
     var own = statusOf(rule, counted);
-    session.printer().answer(new QuotaAnswer(counted.getHeader(), own, "Quota set"));
+    session
+        .printer()
+        .answer(new QuotaAnswer(counted.getHeader(), own, "Quota set", listAll(session)));
     session.out().flush();
     Stream.concat(
             before.stream().flatMap(old -> QuotaNotes.removedLimits(old.getRule(), rule).stream()),
@@ -104,6 +106,10 @@ final class QuotaCommands {
                 : own.stream().flatMap(status -> QuotaNotes.missingSlashes(status).stream()))
         .forEach(note -> session.terminal().say("Note: " + note));
     return 0;
+  }
+
+  private static String listAll(Session session) {
+    return session.followUp().in("`keelson quota list --limit=0`");
   }
 
   private static long ttlSeconds(Arguments arguments) throws CtlException {
@@ -195,7 +201,9 @@ final class QuotaCommands {
     arguments.requireNoWords("quota list requires no arguments");
     long limit = RowLimit.of(arguments);
     var quotas = fetch(session, (int) Math.min(limit, Integer.MAX_VALUE));
-    session.printer().answer(new QuotaAnswer(quotas.getHeader(), all(quotas), ""));
+    session
+        .printer()
+        .answer(new QuotaAnswer(quotas.getHeader(), all(quotas), "", listAll(session)));
     return 0;
   }
 

@@ -45,7 +45,11 @@ final class QuotaNotes {
       return seen
           ? Optional.empty()
           : Optional.of(
-              "`keelson top` shows no such client in the last minute. Check the spelling.");
+              session
+                  .followUp()
+                  .in(
+                      "`keelson top` shows no such client in the last minute. Check the"
+                          + " spelling."));
     } catch (KeelsonException e) {
       return Optional.empty(); // the quota is set
     }

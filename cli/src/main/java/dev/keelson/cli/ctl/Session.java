@@ -29,6 +29,7 @@ public final class Session implements AutoCloseable {
   private final Settings settings;
   private final Terminal terminal;
   private final Printer printer;
+  private final FollowUp followUp;
   private @Nullable Connected connected;
 
   /** Whether the session addresses particular members, for which no others may stand in. */
@@ -46,7 +47,8 @@ public final class Session implements AutoCloseable {
   /** The client, which a few commands do not need. */
   private record Connected(SocketTransport transport, KeelsonClient client) {}
 
-  Session(Invocation call, Settings settings, Terminal terminal) {
+  Session(Invocation call, Settings settings, Terminal terminal, FollowUp followUp) {
+    this.followUp = followUp;
     this.call = call;
     this.settings = settings;
     this.terminal = terminal;
@@ -129,13 +131,25 @@ public final class Session implements AutoCloseable {
   }
 
   public Session with(Settings others) {
-    var session = new Session(call, others, terminal);
+    return with(others, followUp);
+  }
+
+  Session with(Settings others, FollowUp theirs) {
+    var session = new Session(call, others, terminal, theirs);
     session.pinned = pinned;
     return session;
   }
 
   Invocation call() {
     return call;
+  }
+
+  public Map<String, String> environment() {
+    return call.environment();
+  }
+
+  public FollowUp followUp() {
+    return followUp;
   }
 
   public Settings settings() {
@@ -196,7 +210,7 @@ public final class Session implements AutoCloseable {
 
   /** Describes a failed call in one line. */
   public String line(KeelsonException failure) {
-    return Failures.line(call.program(), failure);
+    return followUp.in(Failures.line(call.program(), failure));
   }
 
   /** Sends a read that needs a leader, and {@linkplain #await waits} for its response. */

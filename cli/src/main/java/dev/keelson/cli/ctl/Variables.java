@@ -7,7 +7,7 @@ import java.util.TreeSet;
 /** Takes the global flags that a command line lacks from the environment. */
 final class Variables {
   /** The only variable of Keelson's own: all others with this prefix are for members. */
-  private static final String OWN_ENDPOINTS = "KEELSON_ENDPOINTS";
+  static final String OWN_ENDPOINTS = "KEELSON_ENDPOINTS";
 
   private static final String PREFIX = "ETCDCTL_";
 

@@ -40,7 +40,7 @@ final class DirectoryCheck {
   List<Finding> of(List<String> dataDirs, Optional<Path> walDir) {
     dataDirs.forEach(dataDir -> read(dataDir, walDir));
     for (var stored : intact) {
-      DirectoryDiagnosis.of(stored, intact, probePeers(stored)).ifPresent(found::add);
+      DirectoryDiagnosis.of(stored, walDir, intact, probePeers(stored)).ifPresent(found::add);
     }
     return found.stream().sorted(Comparator.comparing(Finding::level).reversed()).toList();
   }

@@ -1,5 +1,6 @@
 package dev.keelson.cli.doctor;
 
+import dev.keelson.server.admin.DirectoryExamination;
 import dev.keelson.server.admin.StoredMember;
 import dev.keelson.server.admin.StoredMember.Stage;
 import dev.keelson.server.cluster.NotReadyReason;
@@ -8,7 +9,8 @@ import dev.keelson.server.maintenance.diagnosis.ExaminedMember;
 import dev.keelson.server.maintenance.diagnosis.Finding;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import dev.keelson.server.maintenance.diagnosis.Probe;
-import dev.keelson.server.maintenance.diagnosis.Words;
+import dev.keelson.server.support.ShellCommand;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -22,8 +24,10 @@ public final class DirectoryDiagnosis {
   private static final long EMPTY_REVISION = 1;
 
   private final StoredMember stored;
+  private final Optional<Path> walDir;
 
-  private DirectoryDiagnosis(StoredMember stored) {
+  private DirectoryDiagnosis(StoredMember stored, Optional<Path> walDir) {
+    this.walDir = walDir;
     this.stored = stored;
   }
 
@@ -34,16 +38,16 @@ public final class DirectoryDiagnosis {
    * @param probes of the other members
    */
   public static Optional<Finding> of(
-      StoredMember stored, List<StoredMember> all, List<Probe> probes) {
-    var diagnosis = new DirectoryDiagnosis(stored);
+      StoredMember stored, Optional<Path> walDir, List<StoredMember> all, List<Probe> probes) {
+    var diagnosis = new DirectoryDiagnosis(stored, walDir);
+    var clusters = ClusterView.of(probes);
+    var own = clusters.stream().filter(one -> one.id() == stored.clusterId()).findFirst();
     if (stored.stage() == Stage.REMOVED) {
-      return diagnosis.removed();
+      return diagnosis.removed(own.orElse(new ClusterView(stored.clusterId(), List.of())));
     }
     if (stored.stage() == Stage.REJOINING) {
       return diagnosis.rejoining();
     }
-    var clusters = ClusterView.of(probes);
-    var own = clusters.stream().filter(one -> one.id() == stored.clusterId()).findFirst();
     return diagnosis
         .compareRestores(all)
         .or(() -> diagnosis.startedEmpty(all))
@@ -107,8 +111,8 @@ public final class DirectoryDiagnosis {
               .formatted(stored.revision(), revision),
           stored.stage() == Stage.RESTORED
               ? NotReadyReason.RESTORE_ALL
-              : "Keep this directory. Stop all members, and run `keelson recover %s`."
-                  .formatted(Words.forShell(stored.dataDir())));
+              : "Keep this directory. Stop all members, and run %s."
+                  .formatted(DirectoryExamination.recoverCommand(stored.dataDir(), walDir)));
     }
     if (cluster.members().stream().anyMatch(member -> member.member().getID() == stored.id())) {
       return Optional.empty();
@@ -117,7 +121,7 @@ public final class DirectoryDiagnosis {
         .filter(member -> member.name().equals(stored.name()))
         .findFirst()
         .map(this::replaced)
-        .orElseGet(this::removed);
+        .orElseGet(() -> removed(cluster));
   }
 
   private Optional<Finding> replaced(ExaminedMember successor) {
@@ -144,13 +148,16 @@ public final class DirectoryDiagnosis {
             + " its volume is mounted. If another process has this name, do not start this one.");
   }
 
-  private Optional<Finding> removed() {
+  private Optional<Finding> removed(ClusterView cluster) {
+    var add =
+        ShellCommand.of("keelson member add", stored.name())
+            .with("--auto-promote", "--peer-urls=URL");
     return find(
         Level.ACT_NOW,
         "belongs to %s, which was removed from the cluster".formatted(stored.name()),
-        "To use this machine again, move this directory aside, run `keelson member add %s"
-                .formatted(Words.forShell(stored.name()))
-            + " --auto-promote --peer-urls=URL`, and start the member with the printed settings.");
+        "To use this machine again, move this directory aside, run "
+            + cluster.command(add)
+            + ", and start the member with the printed settings.");
   }
 
   private Optional<Finding> otherCluster(List<ClusterView> clusters, List<Probe> probes) {

@@ -47,10 +47,14 @@ public final class DoctorCommand implements CtlCommand {
     if (walDir.isPresent() && directories.size() != 1) {
       throw CtlException.badArgs("--wal-dir needs exactly one data directory");
     }
-    List<Finding> found =
+    List<Finding> diagnosis =
         directories.isEmpty()
             ? Diagnosis.of(EndpointProbe.ofCluster(session.settings().endpoints(), 0, session))
             : new DirectoryCheck(session, arguments.isGiven("endpoints")).of(directories, walDir);
+    var found =
+        diagnosis.stream()
+            .map(one -> one.withAdvice(session.followUp().inAdvice(one.advice())))
+            .toList();
     if (arguments.isOn(JSON.name()) || session.settings().format() == Format.JSON) {
       FindingsPrinter.json(session.out(), found);
     } else {

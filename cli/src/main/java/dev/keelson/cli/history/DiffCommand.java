@@ -11,6 +11,8 @@ import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
 import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.JsonObject;
+import dev.keelson.cli.ctl.print.RawText;
+import dev.keelson.server.support.ShellCommand;
 import java.time.ZoneId;
 import java.util.List;
 
@@ -79,8 +81,12 @@ public final class DiffCommand extends BrowseCommand {
             : new Side(fromRevision, browser.value(key, fromRevision, false));
     if (!from.value().hasVersion() && !newer.hasVersion()) {
       throw CtlException.failed(
-          "%s exists neither at revision %d nor at revision %d: see `keelson history`"
-              .formatted(Escaped.line(key), from.revision(), to.revision()));
+          "%s exists neither at revision %d nor at revision %d: see %s"
+              .formatted(
+                  Escaped.line(key),
+                  from.revision(),
+                  to.revision(),
+                  ShellCommand.of("keelson history", RawText.of(key)).inline()));
     }
     boolean decode = arguments.isOn(DECODE.name()) || !isText(from.value()) || !isText(newer);
     List<String> lines =

@@ -13,6 +13,7 @@ import dev.keelson.cli.ctl.RowLimit;
 import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.cli.ctl.print.Sizes;
+import dev.keelson.server.support.ShellCommand;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +96,13 @@ public final class HistoryCommand extends BrowseCommand {
     } else if (reachedSince && found.isEmpty()) {
       browser.say(Escaped.line(key) + " has not changed in this period.");
     } else if (found.isEmpty()) {
-      browser.say("No versions of " + Escaped.line(key) + ". For a prefix, use `keelson log`.");
+      String log =
+          browser
+              .client()
+              .session()
+              .followUp()
+              .command(ShellCommand.of("keelson log", RawText.of(key)));
+      browser.say("No versions of " + Escaped.line(key) + ". For a prefix, use `" + log + "`.");
     }
     if (!more
         && !reachedSince

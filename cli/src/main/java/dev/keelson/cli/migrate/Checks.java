@@ -103,7 +103,8 @@ public final class Checks {
       } else if (alarm.getAlarm() == AlarmType.NOSPACE) {
         bad(
             "the old cluster has the NOSPACE alarm, which would be copied: free space, then"
-                + " run `alarm disarm`");
+                + " run "
+                + source.disarmCommand());
       } else {
         bad(
             "the old cluster has the alarm "

@@ -22,4 +22,7 @@ public interface Cluster {
 
   /** Reads the users from a new snapshot, because no other call returns their password hashes. */
   StoreState snapshotState() throws InterruptedException, MigrationException;
+
+  /** The command that clears this cluster's alarms, to be quoted in a message. */
+  String disarmCommand();
 }

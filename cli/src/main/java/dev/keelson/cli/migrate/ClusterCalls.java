@@ -79,6 +79,11 @@ final class ClusterCalls implements Cluster, Addresses {
     return translated(calls.change(method, request));
   }
 
+  @Override
+  public String disarmCommand() {
+    return session.followUp().at(endpoints()).in("`keelson alarm disarm`");
+  }
+
   private <R> CompletableFuture<R> translated(CompletableFuture<R> answer) {
     var translated = new CompletableFuture<R>();
     var _ =

@@ -305,7 +305,8 @@ final class CutOver {
                     + " no quorum. Stop its other members, and run the same command. To abandon the"
                     + " cut-over, delete "
                     + options.file()
-                    + ", start its members and run `alarm disarm` there"));
+                    + ", start its members and run "
+                    + source.disarmCommand()));
       }
     }
     if (isServing) {
@@ -332,7 +333,8 @@ final class CutOver {
     if (!isHalted) {
       return;
     }
-    String outcome = "failed to allow writes to the old cluster again: run `alarm disarm` there";
+    String outcome =
+        "failed to allow writes to the old cluster again: run " + source.disarmCommand();
     try {
       Halt.end(source);
       outcome = "the cut-over is cancelled, and the old cluster accepts writes again";

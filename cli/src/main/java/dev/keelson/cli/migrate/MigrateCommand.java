@@ -98,11 +98,11 @@ public final class MigrateCommand implements CtlCommand {
       throw CtlException.badArgs("--release cannot be combined with --cut-over or --dry-run");
     }
     var endpoints = Arrays.stream(newCluster.split(",", -1)).toList();
-    var there =
-        Destination.settings(endpoints, arguments, session.settings(), session.settings().login());
+    var destination =
+        Destination.session(endpoints, arguments, session, session.settings().login());
     try (var _ =
             Interruption.runs(Thread.currentThread()::interrupt, session.terminal(), STOP_TIMEOUT);
-        var destination = session.with(there)) {
+        destination) {
       int exitCode = new MigrationRun(arguments, session, destination).run();
       // The job is done, or it was to follow until a signal arrives.
       session.terminal().keepExitCode();

@@ -222,7 +222,8 @@ public final class Migration implements AutoCloseable {
     if (isSourceHalted && lag.revisions(replay.reached()) == 0) {
       throw new MigrationException(
           "a cut-over has blocked writes to the old cluster: finish it with --cut-over, or abandon"
-              + " it with `alarm disarm` there");
+              + " it with "
+              + source.disarmCommand());
     }
   }
 

@@ -244,7 +244,9 @@ final class MigrationRun {
     }
     report.print(
         "restore",
-        "restore the new members from " + snapshot + " (`snapshot restore`) and start them");
+        "restore the new members from "
+            + snapshot
+            + " (`keelson snapshot restore`) and start them");
   }
 
   /** Finishes or confirms an earlier cut-over, if there was one. */

@@ -80,7 +80,8 @@ record Resumption(
       throw new MigrationException(
           "a cut-over is in progress: add --cut-over to finish it. To abandon it, delete "
               + file
-              + ", start the old cluster if it is stopped, and run `alarm disarm` there");
+              + ", start the old cluster if it is stopped, and run "
+              + source.disarmCommand());
     }
     try (var kept =
         retries().get(() -> new Target(source, target, timing, new Retries(report, timing)))) {

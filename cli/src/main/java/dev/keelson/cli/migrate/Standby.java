@@ -98,6 +98,11 @@ record Standby(Cluster cluster) implements Cluster {
   }
 
   @Override
+  public String disarmCommand() {
+    return cluster.disarmCommand();
+  }
+
+  @Override
   public ChangeFeed changes(long from) {
     return cluster.changes(from);
   }

@@ -53,7 +53,8 @@ final class Target implements AutoCloseable {
     List<AlarmMember> alarms = Halt.alarms(cluster);
     if (alarms.stream().anyMatch(alarm -> !alarm.equals(Halt.ALARM))) {
       throw new MigrationException(
-          "the new cluster has active alarms and rejects writes: clear them with `alarm disarm`");
+          "the new cluster has active alarms and rejects writes: clear them with "
+              + cluster.disarmCommand());
     }
     if (alarms.isEmpty()) {
       var _ = leases.begin();

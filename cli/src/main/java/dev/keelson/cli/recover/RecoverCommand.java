@@ -1,10 +1,9 @@
 package dev.keelson.cli.recover;
 
-import static dev.keelson.server.maintenance.diagnosis.Words.forShell;
-
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.FollowUp;
 import dev.keelson.cli.ctl.LocalCommand;
 import dev.keelson.cli.ctl.PortProbe;
 import dev.keelson.cli.ctl.Session;
@@ -18,6 +17,7 @@ import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.datadir.StorageEnvironment;
+import dev.keelson.server.support.ShellCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -282,15 +282,15 @@ public final class RecoverCommand implements LocalCommand {
           "To continue with only %s and permanently remove the other members, run:"
               .formatted(newest));
       say("");
-      var command = new ArrayList<>(List.of("  keelson recover"));
-      arguments.words().forEach(directory -> command.add(forShell(directory)));
-      command.add("--without=" + forShell(String.join(",", missing)));
+      var command =
+          ShellCommand.of("keelson recover", arguments.words())
+              .with("--without=" + String.join(",", missing));
       for (String flag : List.of(BUMP_REVISION.name(), WAL_DIR.name())) {
         if (arguments.isGiven(flag)) {
-          command.add("--" + flag + "=" + forShell(arguments.text(flag)));
+          command = command.with("--" + flag + "=" + arguments.text(flag));
         }
       }
-      say(String.join(" ", command));
+      say("  " + FollowUp.NONE.command(command));
     }
 
     private List<String> missing() {
@@ -328,12 +328,13 @@ public final class RecoverCommand implements LocalCommand {
       newest.latest().members().find(newest.id()).stream()
           .flatMap(member -> member.clientUrls().stream())
           .limit(1)
-          .forEach(url -> say("  export ETCDCTL_ENDPOINTS=" + url));
+          .flatMap(url -> FollowUp.exports(url, session.environment()).stream())
+          .forEach(export -> say("  " + export));
       for (var other : survivors.others()) {
-        say(
-            "  keelson member add %s --auto-promote --peer-urls=%s"
-                .formatted(
-                    forShell(other.nameOrId()), forShell(String.join(",", other.peerUrls()))));
+        var add =
+            ShellCommand.of("keelson member add", other.nameOrId())
+                .with("--auto-promote", "--peer-urls=" + String.join(",", other.peerUrls()));
+        say("  " + FollowUp.NONE.command(add));
       }
       say("");
       say("Start each with an empty data directory, and pass the printed settings as flags. It");

@@ -15,6 +15,7 @@ import dev.keelson.server.backup.BackupPlace;
 import dev.keelson.server.backup.SavedRevisions;
 import dev.keelson.server.backup.SavedRevisions.Candidate;
 import dev.keelson.server.backup.Scratch;
+import dev.keelson.server.support.ShellCommand;
 import dev.keelson.server.support.age.Identities;
 import java.io.IOException;
 import java.time.Duration;
@@ -119,9 +120,11 @@ final class BackupReader implements AutoCloseable {
     return gap.first() > trusted
         ? unconfirmed()
         : failure(
-            ("the backups in %s lack %s. `keelson snapshot status`"
-                    + " lists the revisions that they have")
-                .formatted(location, gap.text()));
+            "the backups in %s lack %s. %s lists the revisions that they have"
+                .formatted(
+                    location,
+                    gap.text(),
+                    ShellCommand.of("keelson snapshot status", location).inline()));
   }
 
   private SavedRevisions open(long compactRevision) throws IOException, CtlException {

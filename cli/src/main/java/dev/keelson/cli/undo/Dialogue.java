@@ -126,7 +126,8 @@ final class Dialogue {
     return fail(failure.get());
   }
 
-  private int fail(String reason) {
+  private int fail(String cause) {
+    String reason = session.followUp().in(cause);
     printJson("failed", Optional.of(reason));
     terminal.out().flush();
     terminal.say("Error: " + reason);

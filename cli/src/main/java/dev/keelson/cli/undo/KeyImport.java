@@ -9,9 +9,12 @@ import dev.keelson.cli.ctl.FollowUp;
 import dev.keelson.cli.ctl.KeySpan;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.print.Escaped;
+import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.client.AccessDeniedException;
+import dev.keelson.server.support.ShellCommand;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -208,42 +211,49 @@ public final class KeyImport implements AutoCloseable {
     /** The command skips keys that are already equal, and those that changed after the plan. */
     @Override
     public String resume(Goal goal, Plan plan) {
-      var words = new ArrayList<>(List.of("import"));
+      var flags = new ArrayList<String>();
       Stream.of("prefix", "dest-prefix", BATCH_SIZE.name(), MAX_DELETES.name())
           .filter(arguments::isGiven)
-          .forEach(name -> words.add("--" + name + "=" + arguments.text(name)));
+          .forEach(name -> flags.add("--" + name + "=" + arguments.text(name)));
       Stream.of("prune", "include-leased")
           .filter(arguments::isOn)
-          .forEach(name -> words.add("--" + name));
-      words.add(
+          .forEach(name -> flags.add("--" + name));
+      flags.add(
           "--plan="
               + reviewed
                   .orElse(new ReviewedPlan(plan.revision(), plan.absentKeys(), checksum))
                   .text());
+      return command(ShellCommand.of("keelson import", input()).with(flags));
+    }
+
+    /** A pipe cannot be read again. A program that reads JSON supplies the same input itself. */
+    private String input() {
       String file = arguments.words().getFirst();
-      words.add(1, file.matches("-.+") ? "./" + file : file);
-      return command(words);
+      boolean isFile =
+          !file.equals("-") && !file.startsWith("/dev/") && Files.isRegularFile(RawText.path(file));
+      if (!isFile && run.session().settings().format() != Format.JSON) {
+        return "FILE_WITH_THE_SAME_INPUT";
+      }
+      return file.matches("(?s)-.+") ? "./" + file : file;
     }
 
     @Override
     public String revert(Plan plan, Revisions written) {
-      String prefix = RawText.of(hasUndo ? target.to() : writtenPrefix(plan));
+      // A shell cannot pass a zero byte, but a shorter prefix covers the same keys.
+      String prefix = RawText.of(hasUndo ? target.to() : writtenPrefix(plan)).split("\0", 2)[0];
       List<String> leased = plan.writesLeases() ? List.of("--include-leased") : List.of();
       if (!hasUndo) {
         String file = "before-" + plan.revision() + ".json";
-        var export = List.of("export", "--at=" + plan.revision());
-        var restore = List.of("import", file, "--prune");
+        var export = ShellCommand.of("keelson export", prefix).with("--at=" + plan.revision());
+        var restore = ShellCommand.of("keelson import", file).with("--prune");
         return "%s > %s && %s"
-            .formatted(
-                command(concat(export, leased, List.of("--", prefix))),
-                file,
-                command(concat(restore, leased, List.of())));
+            .formatted(command(export.with(leased)), file, command(restore.with(leased)));
       }
       var flags =
           FollowUp.mayBeRestricted(arguments) && !prefix.isEmpty()
               ? List.of("--prefix=" + prefix)
               : List.<String>of();
-      return command(concat(concat(List.of("undo"), written.words(), flags), leased, List.of()));
+      return command(ShellCommand.of("keelson undo", written.words()).with(flags).with(leased));
     }
 
     @Override
@@ -268,13 +278,8 @@ public final class KeyImport implements AutoCloseable {
       return common == null ? target.to() : common;
     }
 
-    private static List<String> concat(
-        List<String> first, List<String> second, List<String> third) {
-      return Stream.of(first, second, third).flatMap(List::stream).toList();
-    }
-
-    private String command(List<String> words) {
-      return FollowUp.command(run.session(), arguments, words);
+    private String command(ShellCommand command) {
+      return run.session().followUp().command(command);
     }
   }
 }

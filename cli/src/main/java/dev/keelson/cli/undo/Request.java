@@ -17,13 +17,13 @@ import dev.keelson.cli.history.Moment;
 import dev.keelson.cli.history.Times;
 import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.UnsupportedException;
+import dev.keelson.server.support.ShellCommand;
 import dev.keelson.server.support.age.Identities;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The command line of an undo: the goal that it names, and the commands that follow from it. */
 final class Request implements FollowUps {
@@ -225,11 +225,15 @@ final class Request implements FollowUps {
     if (!(goal instanceof Goal.Revert)) {
       return List.of();
     }
+    // The key may not have existed before the revision.
+    var flags = new ArrayList<>(List.of("--to=" + goal.base(), "--prune"));
+    if (goal.includeLeased()) {
+      flags.add(INCLUDE_LEASED);
+    }
     return List.of(
-        "To see a newer change: " + FollowUp.command(session, arguments, List.of("history", "KEY")),
-        "To overwrite it: "
-            + command(
-                List.of("KEY"), List.of("--to=" + goal.base()), List.of("backups", "identity")));
+        "To see a newer change: "
+            + session.followUp().command(ShellCommand.of("keelson history KEY")),
+        "To overwrite it: " + command(List.of("KEY"), flags, List.of("backups", "identity")));
   }
 
   private String commonPrefix() {
@@ -249,10 +253,6 @@ final class Request implements FollowUps {
     repeated.stream()
         .filter(arguments::isGiven)
         .forEach(name -> options.add("--" + name + "=" + arguments.text(name)));
-    Stream<List<String>> parts =
-        words.stream().anyMatch(word -> word.startsWith("-"))
-            ? Stream.of(List.of("undo"), options, List.of("--"), words)
-            : Stream.of(List.of("undo"), words, options);
-    return FollowUp.command(session, arguments, parts.flatMap(List::stream).toList());
+    return session.followUp().command(ShellCommand.of("keelson undo", words).with(options));
   }
 }

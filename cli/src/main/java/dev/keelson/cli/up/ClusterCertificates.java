@@ -1,6 +1,7 @@
 package dev.keelson.cli.up;
 
 import dev.keelson.cli.up.ClusterPlan.PlannedMember;
+import dev.keelson.server.support.ShellCommand;
 import dev.keelson.tls.CertificateDirectory;
 import dev.keelson.tls.CertificateFiles;
 import dev.keelson.tls.TlsException;
@@ -72,16 +73,17 @@ record ClusterCertificates(
     }
   }
 
+  /** The flags with which a command connects. */
+  List<String> clientFlags() {
+    return List.of(
+        "--cacert=" + authority, "--cert=" + client.certificate(), "--key=" + client.key());
+  }
+
   /** For a shell: what {@code keelson} and etcdctl read. */
   List<String> exports() {
     return List.of(
-        "export ETCDCTL_CACERT=" + quoted(authority),
-        "export ETCDCTL_CERT=" + quoted(client.certificate()),
-        "export ETCDCTL_KEY=" + quoted(client.key()));
-  }
-
-  private static String quoted(Path file) {
-    String name = file.toString();
-    return name.matches("[\\w/.,:@%+=-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
+        "export ETCDCTL_CACERT=" + ShellCommand.quote(authority.toString()),
+        "export ETCDCTL_CERT=" + ShellCommand.quote(client.certificate().toString()),
+        "export ETCDCTL_KEY=" + ShellCommand.quote(client.key().toString()));
   }
 }

@@ -1,6 +1,8 @@
 package dev.keelson.cli.up;
 
+import dev.keelson.cli.ctl.FollowUp;
 import dev.keelson.cli.up.ClusterPlan.PlannedMember;
+import dev.keelson.server.support.ShellCommand;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -124,14 +126,18 @@ final class Supervisor {
   /** Reports why writes are refused if an alarm of an earlier run is still raised. */
   void reportAlarm() {
     var first = directory.plan().members().getFirst();
+    var disarm =
+        ShellCommand.of("keelson alarm disarm")
+            .with("--endpoints=" + first.clientUrl())
+            .with(directory.certificates().map(ClusterCertificates::clientFlags).orElse(List.of()));
     probe
         .alarm(first.clientPort())
         .ifPresent(
             alarm ->
                 console.line(
                     ("the %s alarm is active: writes are rejected until you fix the cause and run"
-                            + " `etcdctl alarm disarm`")
-                        .formatted(alarm)));
+                            + " `%s`")
+                        .formatted(alarm, FollowUp.NONE.command(disarm))));
   }
 
   /** Returns once every member serves. */

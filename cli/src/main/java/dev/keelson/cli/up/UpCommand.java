@@ -1,8 +1,10 @@
 package dev.keelson.cli.up;
 
 import dev.keelson.cli.ExitCode;
+import dev.keelson.cli.ctl.FollowUp;
 import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.up.ClusterPlan.PlannedMember;
+import dev.keelson.server.support.ShellCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +16,6 @@ import java.util.function.Supplier;
 
 /** {@code keelson up}: runs a cluster on this machine until Ctrl-C. */
 public final class UpCommand {
-  /** The command as the user has typed it, for the commands that the console suggests. */
-  private static final String COMMAND_PROPERTY = "keelson.command";
 
   private static final long LONGEST_END_SECONDS = 5;
 
@@ -136,7 +136,7 @@ public final class UpCommand {
   private static void greet(
       ClusterDirectory directory, String leader, Duration took, Console console) {
     var plan = directory.plan();
-    String keelson = System.getProperty(COMMAND_PROPERTY, "keelson");
+    var environment = System.getenv();
     console.text(
         "%s after %.1f s; data and logs in %s"
             .formatted(
@@ -153,17 +153,23 @@ public final class UpCommand {
     }
     console.text(
         plan.tls()
-            ? "\nConsole: run `" + keelson + " ui` with the variables below"
+            ? FollowUp.NONE.in("\nConsole: run `keelson ui` with the variables below")
             : "\nConsole: " + plan.members().getFirst().clientUrl() + "/ui/");
     console.text("\nTry these commands in another terminal:");
-    if (plan.portBase() != ClusterPlan.DEFAULT_PORT_BASE || plan.tls()) {
-      console.text("  export ETCDCTL_ENDPOINTS=" + plan.endpoints());
+    // The variables of this shell may lead to another cluster.
+    if (plan.portBase() != ClusterPlan.DEFAULT_PORT_BASE
+        || plan.tls()
+        || environment.containsKey("ETCDCTL_ENDPOINTS")
+        || environment.containsKey("KEELSON_ENDPOINTS")) {
+      FollowUp.exports(plan.endpoints(), environment)
+          .forEach(export -> console.text("  " + export));
     }
     directory.certificates().stream()
         .flatMap(certificates -> certificates.exports().stream())
         .forEach(export -> console.text("  " + export));
-    for (String command : List.of("put greeting hello", "get greeting", "status")) {
-      console.text("  " + keelson + " " + command);
+    for (String command :
+        List.of("keelson put greeting hello", "keelson get greeting", "keelson status")) {
+      console.text("  " + FollowUp.NONE.command(ShellCommand.of(command)));
     }
     console.text("Ctrl-C stops all members.\n");
   }

@@ -34,7 +34,7 @@ class CheckCommandsTest {
     var call = Run.call(Program.ETCDCTL, List.of(), Map.of());
     var settings = Settings.read(Arguments.parse(List.of(), GlobalFlags.ALL), Map.of());
     try (terminal;
-        var session = new Session(call, settings, terminal)) {
+        var session = new Session(call, settings, terminal, FollowUp.NONE)) {
       assertThat(CheckCommands.judge(result, 150, session)).isEqualTo(good);
     }
     return said.toString(StandardCharsets.UTF_8);

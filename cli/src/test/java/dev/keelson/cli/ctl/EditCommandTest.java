@@ -3,6 +3,10 @@ package dev.keelson.cli.ctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.api.etcdserverpb.KVGrpc;
+import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.Put;
 import dev.keelson.testing.Seeds;
@@ -14,6 +18,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,12 +60,50 @@ class EditCommandTest {
     return client.kv().get(key).orElseThrow().value().utf8();
   }
 
+  private static Path keptFile(Run run) {
+    return Path.of(run.said().replaceFirst("(?s).* < (\\S+)\n.*", "$1"));
+  }
+
   /** Returns the text that the command has kept, and removes its file. */
   private static String keptText(Run run) throws IOException {
-    Path file = Path.of(run.said().replaceFirst("(?s).* < (\\S+)\n.*", "$1"));
-    String text = Files.readString(file);
-    Files.delete(file);
+    String text = Files.readString(keptFile(run));
+    Files.delete(keptFile(run));
     return text;
+  }
+
+  private static Pasted shell() {
+    return Pasted.typing(directory, member.environment());
+  }
+
+  /** Edits the key with an editor that saves the text after the action has run. */
+  private static Run edit(String key, boolean exact, String text, Runnable meanwhile)
+      throws Exception {
+    Path pipe = directory.resolve("pipe");
+    if (!Files.exists(pipe)) {
+      assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    }
+    var environment = withEditor("cat " + pipe + " >\"$1\"");
+    String endpoints = "--endpoints=" + environment.remove("ETCDCTL_ENDPOINTS");
+    var edit = RunningCommand.start(environment, "edit", endpoints, "--exact=" + exact, "--", key);
+    try (var typing = Files.newOutputStream(pipe)) { // opens once the editor reads
+      meanwhile.run();
+      typing.write(text.getBytes(UTF_8));
+    }
+    return edit.awaitEnd();
+  }
+
+  /** Deletes the key if there is no value. */
+  private static void store(String key, Optional<String> value, long lease) {
+    var words =
+        value.isEmpty()
+            ? List.of("del", "--", key)
+            : List.of("put", "--lease=" + Long.toHexString(lease), "--", key, value.get());
+    assertThat(Run.of(words, "", member.environment()).exitCode()).isZero();
+  }
+
+  private static KeyValue stored(String key) {
+    var request = RangeRequest.newBuilder().setKey(RawText.bytes(key)).build();
+    return client.raw().read(KVGrpc.getRangeMethod(), request).join().getKvs(0);
   }
 
   @Test
@@ -118,20 +161,63 @@ class EditCommandTest {
   @Test
   void changeDuringTheEditIsNotOverwritten() throws Exception {
     client.kv().put("/shared", "old");
-    Path pipe = directory.resolve("pipe");
-    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-    var edit = RunningCommand.start(withEditor("cat " + pipe + " >\"$1\""), "edit", "/shared");
 
-    try (var typing = Files.newOutputStream(pipe)) { // opens once the editor reads
-      client.kv().put("/shared", "theirs");
-      typing.write("mine".getBytes(UTF_8));
-    }
+    Run run = edit("/shared", false, "mine\n", () -> client.kv().put("/shared", "theirs"));
 
-    Run run = edit.awaitEnd();
     assertThat(run.exitCode()).isOne();
     assertThat(run.said()).contains("the key has changed");
     assertThat(keptText(run)).isEqualTo("mine");
+    assertThat(shell().follow(run.said(), "history")).contains("theirs");
     assertThat(value("/shared")).isEqualTo("theirs");
+  }
+
+  @Test
+  void offeredCommandStoresWhatEditWouldHaveStored() throws Exception {
+    var random = new Random(Seeds.one(EditCommandTest.class));
+    var values = List.of("", "a", "a\n", "a\nb", "a\r\nb", "{\"a\":1}");
+    var texts =
+        List.of("", "\n", "[2]", "[2]\n", "[\r\n2]\r\n", Character.toString(0xfeff) + "[2]\n\n");
+    try (var lease = client.leases().keep(Duration.ofMinutes(10))) {
+      for (int round = 0; round < 40; round++) {
+        String key = FollowUpTest.anyWord(random) + round + FollowUpTest.anyWord(random);
+        var before =
+            Optional.of(values.get(random.nextInt(values.size())))
+                .filter(_ -> random.nextInt(6) > 0);
+        var theirs = Optional.of("theirs").filter(_ -> before.isEmpty() || random.nextInt(3) > 0);
+        long theirLease = theirs.isPresent() && random.nextBoolean() ? lease.id() : 0;
+        String text = texts.get(random.nextInt(texts.size()));
+        boolean exact = random.nextInt(4) == 0;
+        store(key, before, 0);
+        Run alone = edit(key, exact, text, () -> {});
+        if (!alone.said().contains("Saved as revision")) {
+          if (alone.exitCode() != 0) {
+            Files.delete(keptFile(alone));
+          }
+          continue;
+        }
+        var expected = stored(key).getValue();
+        store(key, before, random.nextBoolean() ? lease.id() : 0);
+
+        Run conflict = edit(key, exact, text, () -> store(key, theirs, theirLease));
+        shell().follow(conflict.said(), "put");
+
+        assertThat(stored(key).getValue()).as(conflict.said()).isEqualTo(expected);
+        assertThat(stored(key).getLease()).as(conflict.said()).isEqualTo(theirLease);
+        Files.delete(keptFile(conflict));
+      }
+    }
+  }
+
+  @Test
+  void commandOfferedUnderEtcdctlsNameIgnoresKeelsonsEndpoints() throws IOException {
+    var environment = withEditor("echo mine >\"$1\"; exit 3");
+    environment.put("KEELSON_ENDPOINTS", "unix://" + directory.resolve("no-socket"));
+
+    Run run = Run.of(Run.call(Program.ETCDCTL, List.of("edit", "/named"), environment), "");
+    new Pasted(directory, environment, "").follow(run.said(), "put");
+
+    assertThat(value("/named")).isEqualTo("mine");
+    Files.delete(keptFile(run));
   }
 
   @Test
@@ -166,9 +252,11 @@ class EditCommandTest {
       assertThat(run.exitCode()).isEqualTo(refused ? 1 : 0);
       if (refused) {
         assertThat(run.said()).contains(wide ? "line 1" : "line 2");
-        Path kept = Path.of(run.said().replaceFirst("(?s).* < (\\S+)\n.*", "$1"));
-        assertThat(kept).hasSameBinaryContentAs(saved);
-        Files.delete(kept);
+        boolean isText = !wide && !(latin && word.equals("café"));
+        new Pasted(directory, editor, "").follow(run.said(), "put");
+        assertThat(stored("/typed").getValue().toByteArray())
+            .isEqualTo(isText ? typed.getBytes(UTF_8) : Files.readAllBytes(saved));
+        Files.delete(keptFile(run));
       }
     }
   }

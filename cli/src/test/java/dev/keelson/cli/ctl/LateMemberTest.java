@@ -88,7 +88,7 @@ class LateMemberTest {
     var settings = Settings.read(Arguments.parse(flags, GlobalFlags.ALL), Map.of());
     var terminal =
         new Terminal(InputStream.nullInputStream(), OutputStream.nullOutputStream(), System.err);
-    return new Session(Run.call(program, flags, Map.of()), settings, terminal);
+    return new Session(Run.call(program, flags, Map.of()), settings, terminal, FollowUp.NONE);
   }
 
   private static void awaitRefusedConnection(Session session) {

@@ -82,6 +82,28 @@ class QuotaCommandTest {
   }
 
   @Test
+  void offeredCommandsReachTheSameCluster() {
+    var shell = Pasted.typing(directory, member.environment());
+    run("put /o/a/1 x");
+    run("put /o/b/1 x");
+    run("quota set /o/*/ --keys=5");
+
+    assertThat(shell.follow(shell.type("quota list --limit=1"), "quota list"))
+        .contains("/o/a/", "/o/b/");
+    assertThat(shell.follow(shell.type("quota delete --client=x"), "quota list")).contains("/o/*/");
+    assertThat(shell.follow(shell.type("quota set --client=x --block"), "top")).contains("CLIENT");
+    run("quota delete --client=x");
+    for (String incomplete : List.of("quota set /o/", "quota set --client=x")) {
+      assertThat(
+              shell.type(
+                  Pasted.offered(shell.type(incomplete), "quota set")
+                      .substring("keelson ".length())))
+          .contains("Quota set");
+    }
+    run("quota delete --client=billing");
+  }
+
+  @Test
   void jsonHasTheExactPrefix() {
     client.kv().put("/j/a\\\n\u009b/1", "v");
     var binary = PutRequest.newBuilder().setKey(ByteString.fromHex("2f6a2fff2f31")).build();

@@ -44,6 +44,18 @@ class SnapshotRestoreCommandTest {
   }
 
   @Test
+  void offeredCommandRestoresAnEtcdDirectoryWithoutItsWal() throws IOException {
+    Path etcd = folder.resolve("it's etcd");
+    Files.move(Path.of(file), Files.createDirectories(etcd.resolve("member/snap")).resolve("db"));
+    String said = run("snapshot", "restore", etcd.toString(), "--data-dir=" + dataDir).said();
+
+    new Pasted(folder, Map.of(), "")
+        .succeed(Pasted.offered(said, "snapshot restore") + " --data-dir=" + dataDir);
+
+    assertThat(Path.of(dataDir)).isNotEmptyDirectory();
+  }
+
+  @Test
   void aMemberOfANewClusterIsMade() {
     var run =
         run(

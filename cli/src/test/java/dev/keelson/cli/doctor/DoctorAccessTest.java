@@ -3,6 +3,7 @@ package dev.keelson.cli.doctor;
 import static dev.keelson.cli.doctor.DrillCluster.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
@@ -93,6 +94,8 @@ class DoctorAccessTest {
       assertAdvice(cluster, url, "", "from a CA that is not trusted", "--cacert");
       assertAdvice(cluster, url, ca, "valid client certificate", "--cert=");
       soon().untilAsserted(() -> cluster.doctor("--endpoints=" + url + ca + own).assertHealthy());
+      var nowhere = Pasted.typing(folder, cluster.environment()).environment();
+      followAdvice(new Pasted(folder, nowhere, " --endpoints=" + url + ca + own), cluster);
 
       cluster.stop(1);
       authority
@@ -102,6 +105,30 @@ class DoctorAccessTest {
 
       assertAdvice(cluster, url, ca + own, "not valid for this address", "issue a certificate");
     }
+  }
+
+  /** Each command needs the endpoints and the certificates with which doctor was run. */
+  private static void followAdvice(Pasted shell, DrillCluster cluster) {
+    shell.type("member add m2 --learner --peer-urls=" + cluster.peerUrl(2));
+    String inUse = Pasted.offered(shell.type("doctor " + cluster.dataDir(1)), "doctor");
+    String said = shell.run(inUse.replace("ENDPOINTS", cluster.endpoint(1))).said();
+    String directory = cluster.dataDir(2).toString();
+    assertThat(shell.run(Pasted.offered(said, "doctor").replace("DATA_DIR", directory)).said())
+        .contains(directory + " does not exist");
+    shell.follow(said, "member remove");
+    assertThat(shell.type("member list").lines()).hasSize(1);
+
+    String pattern = "\"-it's \\`a\\`/\"";
+    shell.succeed("keelson quota set --keys=1 --read-rate=1" + shell.flags() + " -- " + pattern);
+    shell.succeed("keelson put" + shell.flags() + " -- " + pattern + "k " + "v".repeat(500));
+    String get = "keelson get --command-timeout=1s" + shell.flags() + " -- " + pattern + "k";
+    soon()
+        .until(
+            () -> shell.run(get).exitCode() != 0 && shell.type("doctor").contains("quota delete"));
+    said = shell.type("doctor");
+    assertThat(shell.follow(said, "quota list")).contains("-it's `a`/");
+    shell.follow(said, "quota delete");
+    assertThat(shell.type("quota list")).contains("No quotas");
   }
 
   private void startWithTls(DrillCluster cluster, String certificate) {

@@ -3,6 +3,8 @@ package dev.keelson.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.keelson.cli.ctl.Alarms;
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.cli.ctl.TestMember;
 import java.io.IOException;
@@ -34,7 +36,20 @@ class DoctorCommandTest {
       assertThat(found.said())
           .startsWith("{\"findings\":[")
           .doesNotContain("does not serve its metrics");
+      if (!secured) {
+        followAdviceForAnAlarm(member);
+      }
     }
+  }
+
+  private void followAdviceForAnAlarm(TestMember member) {
+    Alarms.raise(member.endpoint());
+    var shell = Pasted.typing(scratch, member.environment());
+    String said = shell.type("doctor");
+
+    assertThat(shell.follow(said, "endpoint hashkv")).contains(member.endpoint());
+    shell.follow(said, "alarm disarm");
+    assertThat(shell.type("put k v")).isEqualTo("OK\n");
   }
 
   /** The commands of the guide for a way back, in their order. */
@@ -56,7 +71,7 @@ class DoctorCommandTest {
       var advice =
           DoctorReport.of("", environment)
               .about("cluster", "downgrade to version 3.6.0 in progress");
-      assertThat(Run.of(advice.command("downgrade cancel"), environment).said())
+      assertThat(Pasted.typing(scratch, environment).follow(advice.advice(), "downgrade cancel"))
           .isEqualTo("Downgrade cancel success, cluster version 3.6\n");
       assertThat(Run.of("doctor", environment).said()).doesNotContain("downgrade");
     }

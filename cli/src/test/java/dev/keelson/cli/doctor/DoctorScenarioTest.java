@@ -90,7 +90,7 @@ class DoctorScenarioTest {
   private static void recover(DrillCluster cluster, DoctorReport.Entry finding, int survivor) {
     cluster.stop(1, 2, 3);
     String look = finding.command("recover").replace("DATA_DIR", "" + cluster.dataDir(survivor));
-    cluster.run(commandIn(cluster.run(look), "recover"));
+    cluster.shell().follow(cluster.shell().succeed("keelson " + look), "recover");
     cluster.start(survivor);
     IntStream.rangeClosed(1, 3)
         .filter(member -> member != survivor)
@@ -110,7 +110,12 @@ class DoctorScenarioTest {
       soon().untilAsserted(() -> cluster.run("get k --endpoints=" + cluster.endpoint(1)));
       String dataDir = cluster.dataDir(3).toString();
 
-      var finding = cluster.awaitFinding(dataDir, dataDir, "has data that the cluster lacks");
+      String walDir = " --wal-dir=" + dataDir + "/member/wal";
+
+      var finding =
+          cluster.awaitFinding(dataDir + walDir, dataDir, "has data that the cluster lacks");
+
+      assertThat(finding.command("recover")).endsWith(walDir);
 
       recover(cluster, finding, 3);
     }
@@ -152,13 +157,6 @@ class DoctorScenarioTest {
     }
     cluster.start(member);
     return copy;
-  }
-
-  /** A command that another one has printed on a line of its own. */
-  private static String commandIn(String output, String name) {
-    var lines = output.lines().filter(line -> line.startsWith("  keelson " + name)).toList();
-    assertThat(lines).as(output).hasSize(1);
-    return lines.getFirst().substring("  keelson ".length());
   }
 
   @Test
@@ -399,7 +397,7 @@ class DoctorScenarioTest {
 
       cluster.moveAside(3);
       String add = finding.command("member add").replace("URL", cluster.peerUrl(3));
-      soon().untilAsserted(() -> cluster.run(add));
+      soon().untilAsserted(() -> cluster.shell().succeed("keelson " + add));
       cluster.start(3, "--initial-cluster-state=existing", "--auto-promote");
       cluster.awaitRepaired();
     }
@@ -475,7 +473,7 @@ class DoctorScenarioTest {
 
       cluster.stop(3);
       var finding = cluster.awaitFinding(both, second, "if the member has moved");
-      soon().untilAsserted(() -> cluster.run(finding.command("member update")));
+      soon().untilAsserted(() -> cluster.shell().follow(finding.advice(), "member update"));
       cluster.removeEndpoint(3);
       cluster.awaitRepaired();
 

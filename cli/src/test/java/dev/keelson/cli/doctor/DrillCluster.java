@@ -3,6 +3,7 @@ package dev.keelson.cli.doctor;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.machine.net.ReservedPort;
 import dev.keelson.server.KeelsonServer;
@@ -162,6 +163,11 @@ final class DrillCluster implements AutoCloseable {
     Run run = Run.of(line, environment());
     assertThat(run.exitCode()).as("%s: %s", line, run.said()).isZero();
     return run.said();
+  }
+
+  /** A shell whose default endpoint is not this cluster. */
+  Pasted shell() {
+    return Pasted.typing(folder, environment());
   }
 
   DoctorReport doctor(String arguments) {

@@ -10,7 +10,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.SoftAssertions;
@@ -223,6 +225,34 @@ class OtherClusterTest {
     assertThat(run("get /undone", other.endpoint(0)).said()).isEmpty();
     assertThat(run.said()).contains(REFUSAL);
     assertThat(run.exitCode()).isNotZero();
+  }
+
+  @Test
+  void editOffersNoCommandThatWouldWriteToAnotherCluster() throws Exception {
+    Path pipe = folder.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+
+    // A save fails in another way if it is sent before the client has seen its connection close.
+    String said =
+        DrillCluster.soon()
+            .until(() -> editWhileTheEndpointMoves(pipe), text -> text.contains(REFUSAL));
+
+    assertThat(said).contains("Your text is kept in").doesNotContain("keelson put");
+  }
+
+  private static String editWhileTheEndpointMoves(Path pipe)
+      throws IOException, InterruptedException {
+    given.leadTo(own.endpoint(1));
+    var environment = new HashMap<>(environment(given.url()));
+    environment.put("EDITOR", "cat " + pipe + " >");
+    var edit = RunningCommand.start(environment, "edit", "/edited");
+    try (var typing = Files.newOutputStream(pipe)) { // opens once the editor reads
+      given.leadTo(other.endpoint(0));
+      typing.write('m');
+    }
+    String said = edit.awaitEnd().said();
+    Files.delete(Path.of(said.replaceFirst("(?s).* (\\S+keelson-edit-\\S+)\n.*", "$1")));
+    return said;
   }
 
   @ParameterizedTest

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.keelson.cli.KeelsonCommands;
 import dev.keelson.cli.ctl.Invocation;
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.cli.ctl.Program;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.cli.ctl.TestMember;
@@ -70,6 +71,17 @@ class HistoryCommandsTest {
     Run run = run(words);
     assertThat(run.exitCode()).as(run.said()).isZero();
     return run.said();
+  }
+
+  @Test
+  void offeredCommandsKeepTheKeyAndTheCluster(@TempDir Path directory) {
+    var shell = Pasted.typing(directory, member.environment());
+
+    assertThat(shell.follow(shell.type("history /app/jobs/"), "log"))
+        .contains("/app/jobs/a")
+        .doesNotContain("/app/config");
+    assertThat(shell.follow(shell.type("diff /app/jobs/a --from=4 --to=5"), "history"))
+        .containsPattern("(?m)^ *8 ");
   }
 
   /** The lines with single spaces, and without the times that differ between runs. */

@@ -306,6 +306,11 @@ final class FakeCluster implements Cluster {
   }
 
   @Override
+  public String disarmCommand() {
+    return "`keelson alarm disarm`";
+  }
+
+  @Override
   public ChangeFeed changes(long from) {
     return new Changes(from);
   }

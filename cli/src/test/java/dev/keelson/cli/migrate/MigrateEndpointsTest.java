@@ -2,8 +2,10 @@ package dev.keelson.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.Alarms;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.ModelMember;
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.cli.ctl.RunningCommand;
 import java.nio.file.Path;
@@ -60,6 +62,10 @@ class MigrateEndpointsTest {
       assertThat(Run.of("snapshot save " + file, environment).exitCode()).isZero();
       assertThat(target.restore(file).exitCode()).isZero();
       var _ = target.start();
+      var shell = Pasted.typing(folder, environment);
+      Alarms.raise(target.endpoint());
+      assertThat(shell.follow(shell.type(migrate + " --cut-over"), "alarm disarm"))
+          .contains("CORRUPT");
       var cutOver = RunningCommand.start(environment, (migrate + " --cut-over").split(" ", -1));
       cutOver.awaitText("waiting until the old cluster is stopped");
       source.stop();
@@ -72,6 +78,8 @@ class MigrateEndpointsTest {
       assertThat(Run.of("put a 2", environment).said())
           .contains("etcdserver: corrupt cluster", "`keelson migrate`", "`keelson doctor`")
           .doesNotContain("may have been applied");
+      assertThat(shell.run(Pasted.offered(shell.type("put a 2"), "doctor")).said())
+          .contains("a migration has halted it");
     }
   }
 

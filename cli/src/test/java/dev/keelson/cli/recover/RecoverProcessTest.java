@@ -2,6 +2,7 @@ package dev.keelson.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.Members;
@@ -78,7 +79,7 @@ class RecoverProcessTest {
       assertThat(endpoint).isEqualTo("http://" + survivor.endpoint());
       for (int lost = 1; lost < 3; lost++) {
         var member = cluster.member(lost);
-        bringBack(member, lineWith(steps, "  keelson member add " + member.spec().name()));
+        bringBack(member, Pasted.offered(steps, "member add " + member.spec().name()));
       }
 
       comesBackByItself(cluster.member(2));

@@ -7,6 +7,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Get;
@@ -89,16 +90,22 @@ public abstract class TransferContract {
     return client;
   }
 
+  protected final Map<String, String> environment() {
+    return Map.of(
+        "ETCDCTL_ENDPOINTS",
+        endpoint,
+        "ETCDCTL_COMMAND_TIMEOUT",
+        "120s",
+        "ETCDCTL_DIAL_TIMEOUT",
+        "120s");
+  }
+
   protected final Run run(String line) {
-    var environment =
-        Map.of(
-            "ETCDCTL_ENDPOINTS",
-            endpoint,
-            "ETCDCTL_COMMAND_TIMEOUT",
-            "120s",
-            "ETCDCTL_DIAL_TIMEOUT",
-            "120s");
-    return Run.of(line.replace("FILE", file().toString()), environment);
+    return Run.of(line.replace("FILE", file().toString()), environment());
+  }
+
+  protected final Pasted shell() {
+    return Pasted.typing(directory, environment());
   }
 
   protected final String ok(String line) {
@@ -194,14 +201,17 @@ public abstract class TransferContract {
 
       ok(command + " --dry-run");
       assertThat(stored("/to/")).isEqualTo(before);
-      String said = ok(command + " --yes");
+      String said =
+          shell()
+              .succeed(
+                  "keelson " + command.replace("FILE", "keys.json") + " --yes" + shell().flags());
 
       var expected = new TreeMap<>(prune ? Map.of() : before);
       expected.putAll(exported);
       assertThat(stored("/to/")).isEqualTo(expected);
       assertThat(client.kv().get("/to0")).isPresent();
       assertThat(ok(command + " --yes")).contains("Nothing to write");
-      undo(said.replaceFirst("(?s).*To undo this import: keelson (.*?)\n.*", "$1"));
+      undo(said);
       assertThat(stored("/to/")).isEqualTo(before);
     }
   }
@@ -269,13 +279,36 @@ public abstract class TransferContract {
     return touched;
   }
 
-  private void undo(String command) throws IOException {
-    if (command.startsWith("export ")) {
-      Files.writeString(file(), export(command.replaceFirst("export (.*) > .*", "$1")));
-      ok(command.replaceFirst(".* && keelson import \\S+", "import FILE") + " --yes");
-    } else {
-      ok(command + " --yes");
-    }
+  private void undo(String said) {
+    boolean hasUndo = said.contains("keelson undo");
+    shell()
+        .succeed(
+            (hasUndo ? Pasted.offered(said, "undo") : Pasted.offered(said, "export")) + " --yes");
+  }
+
+  @Test
+  void planForStandardInputAsksForAFile() throws IOException {
+    client.kv().put("/a/1", "old");
+    Files.writeString(file(), export("/a/"));
+    client.kv().put("/a/1", "new");
+
+    String apply = Pasted.offered(shell().type("import - --dry-run <keys.json"), "import");
+
+    shell().succeed(apply.replace("FILE_WITH_THE_SAME_INPUT", "keys.json") + " --yes");
+    assertThat(ok("get /a/1")).endsWith("old\n");
+    assertThat(shell().type("import - --dry-run --dest-prefix=/b/ -w json <keys.json"))
+        .contains("\"keelson import - ");
+  }
+
+  @Test
+  void importBelowAPrefixWithAZeroByteIsUndone() throws IOException {
+    client.kv().put("/z\0/1", "old");
+    Files.writeString(file(), export("/z\0/"));
+    client.kv().put("/z\0/1", "new");
+
+    undo(shell().type("import keys.json --yes"));
+
+    assertThat(client.kv().get("/z\0/1").orElseThrow().value().utf8()).isEqualTo("new");
   }
 
   @Test

@@ -24,6 +24,7 @@ import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.ExtraCommands;
 import dev.keelson.cli.ctl.Invocation;
 import dev.keelson.cli.ctl.KeySpan;
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.cli.ctl.Program;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.client.IndefiniteException;
@@ -166,6 +167,10 @@ final class TestStore implements AutoCloseable {
   /** Runs a command whose words are separated by single spaces. */
   Run run(String line) {
     return Run.of(line, environment());
+  }
+
+  Pasted shell() {
+    return Pasted.typing(temporary, environment());
   }
 
   /** Runs {@code undo}, also as another run has printed it. */

@@ -146,8 +146,9 @@ class UndoBackupsTest {
 
       assertThat(undo(store, "undo " + later + " --backups=" + old).said())
           .contains("no usable backup", "cover revisions 1 to 3");
-      assertThat(undo(store, "undo " + (later - 1) + " --backups=" + old).said())
-          .contains("lack revision 4.");
+      String lacking = undo(store, "undo " + (later - 1) + " --backups=" + old).said();
+      assertThat(lacking).contains("lack revision 4.");
+      assertThat(store.shell().follow(lacking, "snapshot status")).containsPattern("\\b3\\b");
       assertThat(undo(store, "undo " + saved + " --backups=" + old).said())
           .contains("nor its backups have revisions 4 to 5", "1 key restored");
     }

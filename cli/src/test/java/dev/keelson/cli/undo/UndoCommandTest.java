@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.cli.ctl.KeySpan;
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.embedded.EmbeddedCluster;
 import java.nio.file.Path;
@@ -93,15 +94,38 @@ class UndoCommandTest {
   }
 
   @Test
-  void commandThatOverwritesASkippedKeyReachesTheSameCluster() {
-    long first = store.put("/hint", "1");
-    long second = store.put("/hint", "2");
-    store.put("/hint", "3");
-    String connection = " --insecure-transport=true";
+  void offeredCommandsShowAndOverwriteASkippedKey() {
+    store.put("/hint/old", "1");
+    long revision =
+        store.write(
+            List.of(TestStore.putOf("/hint/old", "2", 0), TestStore.putOf("/hint/new", "2", 0)));
+    store.put("/hint/old", "newer");
+    store.put("/hint/new", "newer");
+    var shell = store.shell();
 
-    assertThat(store.run("undo " + second + " --yes" + connection).said())
-        .contains(
-            "keelson history KEY" + connection, "keelson undo KEY --to=" + first + connection);
+    String said = shell.type("undo " + revision + " --yes");
+
+    for (String key : List.of("/hint/old", "/hint/new")) {
+      assertThat(shell.follow(said.replace("KEY", key), "history")).contains("newer");
+      shell.succeed(Pasted.offered(said.replace("KEY", key), "undo") + " --yes");
+    }
+    assertThat(store.values("/hint/")).isEqualTo(Map.of("/hint/old", "1"));
+    assertThat(shell.follow(shell.type("undo"), "log")).contains("/hint/new");
+  }
+
+  @Test
+  void offeredCommandsApplyAndRevertAPlanWithAnAwkwardPattern() {
+    long to = store.put("-it's\n/a", "old");
+    store.put("-it's\n/a", "new");
+    var shell = store.shell();
+
+    String said =
+        shell.run("keelson undo --dry-run --to=" + to + shell.flags() + " -- \"-it's\n/\"").said();
+
+    said = shell.succeed(Pasted.offered(said, "undo").replace(" -- ", " --yes -- "));
+    assertThat(store.values("-it's")).containsValue("old");
+    shell.succeed(Pasted.offered(said, "undo") + " --yes");
+    assertThat(store.values("-it's")).containsValue("new");
   }
 
   @Test

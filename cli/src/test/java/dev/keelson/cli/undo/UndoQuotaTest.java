@@ -137,5 +137,7 @@ class UndoQuotaTest {
 
     assertThat(store.run("put /full " + "v".repeat(200_000)).exitCode()).isOne();
     assertRefused("undo " + deleted + " --prefix=/large/0", "NOSPACE alarm");
+    String refusal = store.shell().type("undo " + deleted + " --prefix=/large/0 --dry-run");
+    assertThat(store.shell().follow(refusal, "alarm disarm")).contains("NOSPACE");
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.keelson.cli.KeelsonProcess;
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,15 +37,16 @@ class UndoTerminalTest {
       store.put("/b/1", "v");
       store.put("/c/1", "v");
 
-      assertThat(onTerminal("del --prefix /a/" + endpoints, ""))
-          .isEqualTo("1\nTo undo this delete: keelson undo 5" + endpoints + "\n");
+      String deleted = onTerminal("del --prefix /a/" + endpoints, "");
+      assertThat(deleted).isEqualTo("1\nTo undo this delete: keelson undo 5" + endpoints + "\n");
       assertThat(onTerminal("etcdctl del --prefix /b/" + endpoints, "")).isEqualTo("1\n");
       assertThat(store.run("del --prefix /c/").said()).isEqualTo("1\n");
 
       assertThat(onTerminal("undo 5" + endpoints, "\n"))
           .contains("Restore 1 key:\n  /a/1\n", "[y/N]", "Canceled: nothing was changed.");
       assertThat(store.values("/")).isEmpty();
-      assertThat(onTerminal("undo 5" + endpoints, "y\n")).contains("Done: 1 key restored.");
+      String undo = Pasted.offered(deleted, "undo").substring("keelson ".length());
+      assertThat(onTerminal(undo, "y\n")).contains("Done: 1 key restored.");
       assertThat(store.values("/")).containsOnlyKeys("/a/1");
     }
   }

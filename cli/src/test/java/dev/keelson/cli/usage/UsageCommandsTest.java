@@ -3,8 +3,12 @@ package dev.keelson.cli.usage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import dev.keelson.api.usage.Forecast;
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.embedded.EmbeddedCluster;
+import dev.keelson.server.maintenance.diagnosis.Growth;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,13 +48,14 @@ class UsageCommandsTest {
   }
 
   private static Run run(int member, String... words) {
-    return Run.of(
-        List.of(words),
-        "",
-        Map.of(
-            "ETCDCTL_ENDPOINTS", cluster.endpoint(member),
-            "ETCDCTL_COMMAND_TIMEOUT", "120s",
-            "ETCDCTL_DIAL_TIMEOUT", "120s"));
+    return Run.of(List.of(words), "", environment(member));
+  }
+
+  private static Map<String, String> environment(int member) {
+    return Map.of(
+        "ETCDCTL_ENDPOINTS", cluster.endpoint(member),
+        "ETCDCTL_COMMAND_TIMEOUT", "120s",
+        "ETCDCTL_DIAL_TIMEOUT", "120s");
   }
 
   private static String succeed(int member, String... words) {
@@ -65,6 +70,17 @@ class UsageCommandsTest {
         .pollDelay(Duration.ZERO)
         .atMost(Duration.ofMinutes(2))
         .until(() -> succeed(0, words), said -> said.contains(expected));
+  }
+
+  @Test
+  @Order(2)
+  void commandsInTheAdviceAboutGrowthShowThePrefix(@TempDir Path directory) {
+    var shell = new Pasted(directory, environment(0), "");
+    var forecast = Forecast.newBuilder().setPrefix(ByteString.copyFromUtf8("/a/")).build();
+    String advice = Growth.finding(forecast).advice();
+
+    assertThat(shell.follow(advice, "du")).contains("total of /a/");
+    assertThat(shell.follow(advice, "top")).contains("CLIENT");
   }
 
   @Test

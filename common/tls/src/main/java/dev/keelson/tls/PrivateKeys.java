@@ -102,8 +102,6 @@ final class PrivateKeys {
 
   private static TlsException encrypted(SourceFile file) {
     return file.fault(
-        "the private key is encrypted; decrypt it with: openssl pkey -in "
-            + file.path().getFileName()
-            + " -out NEW-FILE");
+        "the private key is encrypted; decrypt it with: openssl pkey -in FILE -out NEW-FILE");
   }
 }

@@ -100,7 +100,7 @@ class PrivateKeysTest {
           .isInstanceOf(TlsException.class)
           .hasMessage(
               "server.key: the private key is encrypted; decrypt it with:"
-                  + " openssl pkey -in server.key -out NEW-FILE");
+                  + " openssl pkey -in FILE -out NEW-FILE");
     }
   }
 

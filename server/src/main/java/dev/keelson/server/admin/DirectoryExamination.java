@@ -34,8 +34,8 @@ import dev.keelson.server.datadir.DirectoryState.WalState;
 import dev.keelson.server.datadir.Exclusion;
 import dev.keelson.server.maintenance.diagnosis.Finding;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
-import dev.keelson.server.maintenance.diagnosis.Words;
 import dev.keelson.server.support.CloseStack;
+import dev.keelson.server.support.ShellCommand;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -99,7 +99,7 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
           machine.startupContext((unusedUrl, unusedTimeout) -> Optional.empty(), MemberEvents.NONE);
       var observer =
           new StartupObserver(ServerConfig.of(flags.toArray(String[]::new)), context, held);
-      return new Explanation(dataDir, observer).of(observer.decide());
+      return new Explanation(dataDir, walDir, observer).of(observer.decide());
     } catch (Disk.DirectoryLockedException | AccessDeniedException e) {
       throw e;
     } catch (EngineException e) {
@@ -118,17 +118,23 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
       if (exposed.isEmpty()) {
         return List.of();
       }
-      String paths =
-          String.join(" ", exposed.stream().map(Path::toString).map(Words::forShell).toList());
+      var chmod = ShellCommand.of("chmod -R o-rwx", exposed.stream().map(Path::toString).toList());
       return List.of(
           new Finding(
               Level.WARNING,
               dataDir,
               "has permissions that give other users access to its data",
-              "Run `chmod -R o-rwx %s`, or start the member with this release.".formatted(paths)));
+              "Run %s, or start the member with this release.".formatted(chmod.inline())));
     } catch (IOException e) {
       return List.of(); // the examination reports a directory that cannot be read
     }
+  }
+
+  /** The command that starts a recovery from this directory, to be quoted in advice. */
+  public static String recoverCommand(String dataDir, Optional<Path> walDir) {
+    return ShellCommand.of("keelson recover", dataDir)
+        .with(walDir.stream().map(path -> "--wal-dir=" + path).toList())
+        .inline();
   }
 
   private static DirectoryExamination finding(
@@ -138,7 +144,7 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
         List.of(new Finding(level, dataDir, withoutSubject, advice)), Optional.empty());
   }
 
-  private record Explanation(String dataDir, StartupObserver observer) {
+  private record Explanation(String dataDir, Optional<Path> walDir, StartupObserver observer) {
     DirectoryExamination of(Decision decision) throws IOException {
       return switch (decision) {
         case Restart unused -> intact(false);
@@ -181,7 +187,7 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
     }
 
     private DirectoryExamination withoutWal(MemberData data) {
-      String again = "`keelson doctor %s --wal-dir=WAL_DIR`".formatted(Words.forShell(dataDir));
+      String again = ShellCommand.of("keelson doctor", dataDir).with("--wal-dir=WAL_DIR").inline();
       if (data.wal() == WalState.FLAG_MISSING) {
         return warning(
             "was not checked: its WAL is in a separate directory",
@@ -324,8 +330,8 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
     private String adviceFor(Exclusion.State state) {
       if (state == Exclusion.State.ONLY_COPY) {
         return ("Keep this directory. Save a snapshot of the other members if their newer"
-                + " writes matter, stop all members, and run `keelson recover %s`.")
-            .formatted(Words.forShell(dataDir));
+                + " writes matter, stop all members, and run %s.")
+            .formatted(recoverCommand(dataDir, walDir));
       }
       String advice = state.advice();
       // Whether a start heals also depends on the member's flags, which are not known here.

@@ -13,8 +13,10 @@ import java.util.List;
  * Quotas with a row for each prefix or client.
  *
  * @param title a first line in the simple format; empty for none
+ * @param listAll the command that shows all prefixes
  */
-public record QuotaAnswer(ResponseHeader header, List<QuotaStatus> quotas, String title)
+public record QuotaAnswer(
+    ResponseHeader header, List<QuotaStatus> quotas, String title, String listAll)
     implements Answer {
   private static final List<String> HEADS =
       List.of("PATTERN", "PREFIX", "KEYS", "BYTES", "WRITE RATE", "READ RATE", "STATE");
@@ -82,8 +84,7 @@ public record QuotaAnswer(ResponseHeader header, List<QuotaStatus> quotas, Strin
     int hidden =
         quotas.stream().mapToInt(one -> one.getPrefixCount() - one.getPrefixesCount()).sum();
     if (hidden > 0) {
-      out.line(
-          "Prefixes not shown: " + hidden + ". Run `keelson quota list --limit=0` to see all.");
+      out.line("Prefixes not shown: " + hidden + ". Run " + listAll + " to see all.");
     }
   }
 

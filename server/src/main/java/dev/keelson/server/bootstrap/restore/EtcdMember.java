@@ -11,6 +11,7 @@ import dev.keelson.raft.RandomSource;
 import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.state.apply.StateImport;
 import dev.keelson.server.state.auth.Passwords;
+import dev.keelson.server.support.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,9 +82,14 @@ public final class EtcdMember {
     if (segments(disk, wal).isEmpty()) {
       throw new RestoreException(
           ("%s contains an etcd database but no WAL. If the WAL is in another directory,"
-                  + " move it to %s. If it is lost, restore the database with: keelson snapshot"
-                  + " restore %s --skip-hash-check")
-              .formatted(home, wal, database(home)));
+                  + " move it to %s. If it is lost, restore the database with %s, and add the"
+                  + " member's --data-dir, --name and cluster flags")
+              .formatted(
+                  home,
+                  wal,
+                  ShellCommand.of("keelson snapshot restore", database(home).toString())
+                      .with("--skip-hash-check")
+                      .inline()));
     }
     requireStopped(disk, home);
     var log = EtcdLog.open(wal, database.consistentIndex());

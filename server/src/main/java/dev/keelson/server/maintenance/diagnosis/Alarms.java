@@ -2,6 +2,7 @@ package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import dev.keelson.server.state.apply.AlarmRegister;
+import dev.keelson.server.support.ShellCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -57,8 +58,7 @@ final class Alarms {
                 probe -> probe.metrics().values("keelson_migration_standby_age_seconds"))
             .filter(seconds -> seconds >= 0)
             .min();
-    String migrate =
-        "`keelson migrate %s --endpoints=OLD_ENDPOINTS`".formatted(cluster.endpoints());
+    String migrate = migrateTo(cluster);
     String problem =
         "is the standby of a migration, and rejects the writes of clients; "
             + (age.isEmpty()
@@ -79,6 +79,12 @@ final class Alarms {
             problem,
             "Keep %s running. Add --cut-over when you are ready to switch, or to finish a cut-over."
                 .formatted(migrate));
+  }
+
+  private static String migrateTo(ClusterView cluster) {
+    return ShellCommand.of("keelson migrate", cluster.endpoints())
+        .with("--endpoints=OLD_ENDPOINTS")
+        .inline();
   }
 
   private static Stream<Alarm> reportedBy(Probe probe) {
@@ -107,7 +113,7 @@ final class Alarms {
             .map(ExaminedMember::name)
             .findFirst()
             .orElse("member " + Long.toHexString(alarm.member));
-    String disarm = cluster.command("alarm disarm");
+    String disarm = cluster.command("keelson alarm disarm");
     if (!alarm.isCorrupt) {
       return refusal(
           name + " has raised the NOSPACE alarm",
@@ -117,18 +123,18 @@ final class Alarms {
     if (alarm.member == MIGRATION) {
       return refusal(
           "a migration has halted it; no data is corrupt",
-          ("If this is the new cluster, the migration is paused: resume it with `keelson migrate %s"
-                  + " --endpoints=OLD_ENDPOINTS`. If this is the old cluster, it has been cut"
+          ("If this is the new cluster, the migration is paused: resume it with %s."
+                  + " If this is the old cluster, it has been cut"
                   + " over: stop this one, and let `keelson migrate` finish. Do not disarm the"
                   + " alarm, unless you abandon the migration and no client has written to the new"
                   + " cluster.")
-              .formatted(cluster.endpoints()));
+              .formatted(migrateTo(cluster)));
     }
     return alarm.member == 0
         ? refusal(
             "its members hold different data, and no majority agrees (CORRUPT alarm)",
             "Compare the members with %s, remove the member that is wrong, then run %s."
-                .formatted(cluster.command("endpoint hashkv --cluster"), disarm))
+                .formatted(cluster.command("keelson endpoint hashkv --cluster"), disarm))
         : refusal(
             "the data of %s differs from that of the others (CORRUPT alarm)".formatted(name),
             "Replace %s, then run %s.".formatted(name, disarm));

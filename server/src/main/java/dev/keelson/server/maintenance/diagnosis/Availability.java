@@ -147,7 +147,7 @@ final class Availability {
         problem,
         ("Start it. If it is running, add its client URL to --endpoints. %s If it was added by"
                 + " mistake, run %s.")
-            .formatted(ifItExits(cluster), cluster.command("member remove " + member.id())));
+            .formatted(ifItExits(cluster), cluster.command("keelson member remove", member.id())));
   }
 
   /** Another ID responds at its client URL. During a rejoin, the cluster lists both of its IDs. */
@@ -203,7 +203,7 @@ final class Availability {
     return "If it exits at start, run %s on its machine."
         .formatted(
             cluster.probes().anyMatch(Probe::serves)
-                ? cluster.command("doctor DATA_DIR")
+                ? cluster.command("keelson doctor DATA_DIR")
                 : "`keelson doctor DATA_DIR`");
   }
 }

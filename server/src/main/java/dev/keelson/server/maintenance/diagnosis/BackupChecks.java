@@ -2,6 +2,7 @@ package dev.keelson.server.maintenance.diagnosis;
 
 import com.google.common.primitives.Longs;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
+import dev.keelson.server.support.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +24,7 @@ final class BackupChecks {
                 ("The member writes a new full backup automatically. To wait for one, run"
                         + " %s. Then run `keelson snapshot verify LOCATION` to see which earlier"
                         + " revisions are lost.")
-                    .formatted(cluster.command("snapshot backup"))));
+                    .formatted(cluster.command("keelson snapshot backup"))));
       }
       member.metrics().named("keelson_backup_rollback").stream()
           .filter(sample -> sample.value() > 0)
@@ -53,8 +54,8 @@ final class BackupChecks {
              + " writes. To keep the current data, run %s and restart the clients, because"
              + " revisions are being reused.")
             .formatted(
-                Words.forShell(sample.label("timeline")),
-                cluster.command("snapshot backup --accept-rollback")),
+                ShellCommand.quote(sample.label("timeline")),
+                cluster.command("keelson snapshot backup --accept-rollback")),
         true);
   }
 

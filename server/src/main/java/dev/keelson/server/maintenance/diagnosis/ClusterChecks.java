@@ -4,6 +4,7 @@ import dev.keelson.api.etcdserverpb.DowngradeInfo;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import dev.keelson.server.support.JavaRuntime;
+import dev.keelson.server.support.ShellCommand;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,7 +56,10 @@ final class ClusterChecks {
               member.name(),
               "advertises the peer URL " + url + ", which other machines cannot reach",
               "Run %s with an address of its machine."
-                  .formatted(cluster.command("member update " + member.id() + " --peer-urls=URL")));
+                  .formatted(
+                      cluster.command(
+                          ShellCommand.of("keelson member update", member.id())
+                              .with("--peer-urls=URL"))));
         }
       }
       for (String url : member.member().getClientURLsList()) {
@@ -176,7 +180,7 @@ final class ClusterChecks {
         "%s, or cancel it with %s."
             .formatted(
                 waits ? "Start the missing members" : "Restart each member with the older build",
-                cluster.command("downgrade cancel")));
+                cluster.command("keelson downgrade cancel")));
   }
 
   /** A member that does not report a flag, such as an older build, is left out. */

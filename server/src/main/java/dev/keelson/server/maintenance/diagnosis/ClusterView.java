@@ -2,6 +2,7 @@ package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.server.support.ShellCommand;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -102,11 +103,15 @@ public record ClusterView(long id, List<ExaminedMember> members) {
             .flatMap(member -> member.probe().stream())
             .map(Probe::endpoint)
             .collect(Collectors.joining(","));
-    return all.isEmpty() ? "ENDPOINTS" : Words.forShell(all);
+    return all.isEmpty() ? "ENDPOINTS" : all;
   }
 
   /** A command for this cluster, to be quoted in advice. */
-  public String command(String words) {
-    return "`keelson %s --endpoints=%s`".formatted(words, endpoints());
+  public String command(ShellCommand command) {
+    return command.with("--endpoints=" + endpoints()).inline();
+  }
+
+  String command(String name, String... operands) {
+    return command(ShellCommand.of(name, operands));
   }
 }

@@ -21,6 +21,10 @@ public record Finding(
     return new Finding(Level.WARNING, about, problem, advice, true);
   }
 
+  public Finding withAdvice(String other) {
+    return new Finding(level, about, problem, other, isImpairment);
+  }
+
   /** How soon an operator must act; the exit code of the command. */
   public enum Level {
     /** Worth knowing, but also true of healthy clusters. */

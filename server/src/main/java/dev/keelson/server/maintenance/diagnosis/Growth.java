@@ -3,11 +3,12 @@ package dev.keelson.server.maintenance.diagnosis;
 import com.google.protobuf.TextFormat;
 import dev.keelson.api.usage.Forecast;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
+import dev.keelson.server.support.ShellCommand;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /** Reports a store that will soon reach its quota, and the prefix that causes the growth. */
 public final class Growth {
@@ -34,10 +35,10 @@ public final class Growth {
 
   /** The finding for a forecast, with commands that name no endpoints. */
   public static Finding finding(Forecast forecast) {
-    return finding(forecast, words -> "`keelson " + words + "`");
+    return finding(forecast, ShellCommand::inline);
   }
 
-  private static Finding finding(Forecast forecast, UnaryOperator<String> command) {
+  private static Finding finding(Forecast forecast, Function<ShellCommand, String> command) {
     long seconds = forecast.getSecondsUntilFull();
     String prefix = TextFormat.escapeBytes(forecast.getPrefix());
     String problem =
@@ -46,8 +47,8 @@ public final class Growth {
     if (!prefix.isEmpty()) {
       problem += ", %s of it under %s".formatted(size(forecast.getPrefixBytesPerHour()), prefix);
     }
-    boolean typable = !prefix.isEmpty() && prefix.matches("[^-\\\\`][^\\\\`]*");
-    String du = typable ? "du " + Words.forShell(prefix) : "du";
+    boolean typable = !prefix.isEmpty() && !prefix.contains("\\");
+    var du = ShellCommand.of("keelson du", typable ? List.of(prefix) : List.of());
     String remedy =
         forecast.getHistoryShare() > MOSTLY
             ? "Most of the growth is history: compact, or set --auto-compaction-retention."
@@ -57,7 +58,7 @@ public final class Growth {
         Finding.CLUSTER,
         problem,
         "Run %s to see what grows, and %s to find the writer. %s"
-            .formatted(command.apply(du), command.apply("top"), remedy));
+            .formatted(command.apply(du), command.apply(ShellCommand.of("keelson top")), remedy));
   }
 
   /** Such as {@code 5.2 hours}, or {@code 0.4 hours (24 minutes)}. */

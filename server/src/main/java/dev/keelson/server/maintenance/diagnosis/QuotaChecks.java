@@ -2,6 +2,7 @@ package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.api.net.ClientSelectors;
 import dev.keelson.server.state.quota.QuotaRules;
+import dev.keelson.server.support.ShellCommand;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -45,9 +46,7 @@ final class QuotaChecks {
         command -> "Unless that is intended, change the quota, or run " + command + ".";
     if (sample.label("kind").equals("prefix_rate")) {
       return Finding.impairment(
-          "quota " + rule,
-          problem,
-          change.apply(cluster.command("quota delete " + Words.forShell(rule))));
+          "quota " + rule, problem, change.apply(cluster.command("keelson quota delete", rule)));
     }
     return cluster
         .probes()
@@ -61,13 +60,15 @@ final class QuotaChecks {
                     "quota of client " + client,
                     problem,
                     change.apply(
-                        cluster.command("quota delete --client=" + Words.forShell(client)))))
+                        cluster.command(
+                            ShellCommand.of("keelson quota delete").with("--client=" + client)))))
         .orElseGet(
             () ->
                 Finding.impairment(
                     "quota of a client",
                     problem,
-                    "Run %s as root to see the client.".formatted(cluster.command("quota list"))));
+                    "Run %s as root to see the client."
+                        .formatted(cluster.command("keelson quota list"))));
   }
 
   private static Finding finding(MetricsPage.Sample sample, ClusterView cluster) {
@@ -79,7 +80,7 @@ final class QuotaChecks {
             .formatted((long) (sample.value() * 100), sample.label("resource")),
         (enforced ? "New keys in that prefix are rejected at 100%." : "The quota only warns.")
             + " Run "
-            + cluster.command("quota list")
+            + cluster.command("keelson quota list")
             + " to see the prefix. Delete keys there, or raise the limit with `keelson quota"
             + " set`.",
         enforced && sample.value() >= 1);

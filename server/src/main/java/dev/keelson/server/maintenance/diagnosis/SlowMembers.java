@@ -113,7 +113,7 @@ final class SlowMembers {
               Finding.CLUSTER,
               "does not keep up: the lag is " + list(lags.stream(), SlowMembers::seconds),
               "Check the disks and the CPU load of all members. To find the busiest clients, run "
-                  + cluster.command("top")
+                  + cluster.command("keelson top")
                   + "."));
     }
     if (isShared(syncs)) {

@@ -2,6 +2,7 @@ package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.NotReadyReason.Code;
+import dev.keelson.server.support.ShellCommand;
 
 /** What to do about a process that runs but does not serve. */
 final class Waiting {
@@ -36,11 +37,10 @@ final class Waiting {
     var code = codeOf(probe);
     if (code == Code.MOVED) {
       var values = probe.pages().health().waitsFor().orElseThrow().values();
-      String member =
-          values.isEmpty()
-              ? "ID --peer-urls=URL"
-              : values.get(2) + " --peer-urls=" + Words.forShell(values.get(3));
-      return code.advice().orElseThrow().formatted(cluster.command("member update " + member));
+      var update =
+          ShellCommand.of("keelson member update", values.isEmpty() ? "ID" : values.get(2))
+              .with("--peer-urls=" + (values.isEmpty() ? "URL" : values.get(3)));
+      return code.advice().orElseThrow().formatted(cluster.command(update));
     }
     if (!hasQuorum && code == Code.NOT_JOINED && probe.revision() > 1) {
       return ("It holds revision %d, but has never had a quorum. If it was restored from a"

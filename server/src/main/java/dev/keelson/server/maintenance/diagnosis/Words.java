@@ -2,20 +2,12 @@ package dev.keelson.server.maintenance.diagnosis;
 
 import java.time.Instant;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Formats the values in findings. */
 public final class Words {
-  private static final Pattern PLAIN = Pattern.compile("[\\w.,:/=@+-]+");
-
   private Words() {}
-
-  /** Quotes a name or an address, so that it stays one word in a command that is pasted. */
-  public static String forShell(String text) {
-    return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
-  }
 
   static String names(Stream<ExaminedMember> members) {
     return members.map(ExaminedMember::name).collect(Collectors.joining(", "));

@@ -20,6 +20,7 @@ import dev.keelson.server.maintenance.diagnosis.Probe;
 import dev.keelson.server.replication.PeerSurvey.Status;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,7 +30,8 @@ import java.util.stream.Stream;
  * Combines the reports of all members into the response of {@code Inspect.Cluster}. Does no I/O.
  */
 final class ClusterPicture {
-  private static final Pattern COMMAND = Pattern.compile("`([^`]+)`");
+  /** A command without any argument or flag is only being named, and is not offered for copying. */
+  private static final Pattern COMMAND = Pattern.compile("`keelson(?: [a-z][a-z-]*)+`|`([^`]+)`");
 
   private final MemberReport own;
   private final List<Heard> members;
@@ -220,7 +222,12 @@ final class ClusterPicture {
                     .setAdvice(found.advice())
                     .setPrefix(prefixes.getOrDefault(found.problem(), ByteString.EMPTY))
                     .addAllCommands(
-                        COMMAND.matcher(found.advice()).results().map(one -> one.group(1)).toList())
+                        COMMAND
+                            .matcher(found.advice())
+                            .results()
+                            .map(one -> one.group(1))
+                            .filter(Objects::nonNull)
+                            .toList())
                     .build())
         .toList();
   }

@@ -97,7 +97,9 @@ class ClusterPictureTest {
     assertThat(cluster.getMembers(1).getContact()).isEqualTo(Contact.OLDER_RELEASE);
     assertThat(cluster.getFindingsList())
         .hasSize(2)
-        .allMatch(finding -> finding.getAdvice().startsWith("Finish the upgrade"));
+        .allMatch(finding -> finding.getAdvice().startsWith("Finish the upgrade"))
+        .as("a command that is only named is not offered for copying")
+        .allMatch(finding -> finding.getCommandsCount() == 0);
   }
 
   @Test
