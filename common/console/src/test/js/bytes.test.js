@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { describe, it } from 'node:test';
 import { escaped, fromText, parentOf, prefixEnd, unescaped } from '../../main/resources/dev/keelson/console/js/core/bytes.js';
-import { command, quote } from '../../main/resources/dev/keelson/console/js/core/shell.js';
+import { addressed, command, quote } from '../../main/resources/dev/keelson/console/js/core/shell.js';
 import { bytesOf, draftText } from '../../main/resources/dev/keelson/console/js/keys/draft-text.js';
 import { textEdit } from './support/edits.js';
 import { seeded, volume } from './support/random.js';
@@ -47,8 +47,8 @@ describe('console.BytesTest', () => {
   });
 
   itSeeded('a shell passes a quoted key on unchanged', (random) => {
-    const keys = randomKeys(random, 500).filter((key) => !key.includes('\0'));
-    const printed = execFileSync('bash', { input: `printf '%s\\0' ${keys.map(quote).join(' ')}` });
+    const keys = [...randomKeys(random, 500).filter((key) => !key.includes('\0')), '-\n\n'];
+    const printed = execFileSync('sh', { input: `printf '%s\\0' ${keys.map(quote).join(' ')}` });
     assert.deepEqual(printed.toString('latin1').split('\0').slice(0, -1), keys);
   });
 
@@ -64,6 +64,7 @@ describe('console.BytesTest', () => {
   it('a key cannot become an option or be cut off', () => {
     assert.equal(command('undo', ['--yes/'], ['--to=5']), 'keelson undo --to=5 -- --yes/');
     assert.equal(command('undo', ['/a\0b/']), null);
+    assert.equal(addressed("keelson du --endpoints=a:1 -- '-x -- y/'", ['--endpoints=b:2']), "keelson du --endpoints=b:2 -- '-x -- y/'");
   });
 
   it('prefixes end where etcd ends them', () => {

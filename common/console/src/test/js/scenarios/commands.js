@@ -1,12 +1,14 @@
 // Offered commands do what their label says, in a shell whose default endpoint is not the page's cluster.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { promisify } from 'node:util';
 import { Tab } from '../support/browser.js';
 import { base64, Client, eventually, LAUNCHER, PASSWORD } from '../support/cluster.js';
 
-async function run({ cluster }, tab, label, more = '') {
-  const line = await tab.page.locator('.labelled', { hasText: label }).locator('code').textContent();
+async function run({ cluster }, tab, label, more = '', cwd = undefined) {
+  const line = await tab.page.locator('.labelled, .empty, dialog', { hasText: label }).last().locator('.command code').textContent();
   const env = {
     ...process.env,
     LAUNCHER,
@@ -15,7 +17,7 @@ async function run({ cluster }, tab, label, more = '') {
     ETCDCTL_COMMAND_TIMEOUT: '60s',
     ETCDCTL_DIAL_TIMEOUT: '30s',
   };
-  await promisify(execFile)('bash', ['-c', `keelson() { "$LAUNCHER" "$@"; }; ${line} ${more}`], { env });
+  return promisify(execFile)('sh', ['-c', `keelson() { "$LAUNCHER" "$@"; }; ${line} ${more}`], { env, cwd });
 }
 
 const text = async (client, key) => (await client.get(key))?.value.toString();
@@ -47,6 +49,17 @@ export const scenarios = {
     await tab.page.close();
     // The change of the role may have failed a call in progress.
     world.tab.assertNoErrors(/status of 400 /);
+  },
+
+  async 'a key is created and exported below a prefix with a line feed'(world) {
+    const { tab, root } = world;
+    await tab.go('#keys?root=/a%0Ab/&prefix=/a%0Ab/');
+    await run(world, tab, 'No keys with this prefix');
+    assert.equal(await text(root, '/a\nb/greeting'), 'hello');
+    await tab.button('Export…').click();
+    const { stdout } = await run(world, tab, 'Export /');
+    assert.deepEqual(JSON.parse(stdout).keys, [{ key: '/a\nb/greeting', value: 'hello' }]);
+    await tab.press('Escape');
   },
 
   async 'a lease with a negative ID is revoked'(world) {
@@ -81,5 +94,19 @@ export const scenarios = {
     await tab.go(`#overview?member=${ID}`);
     await run(world, tab, 'Make this member the leader');
     assert.equal((await cluster.byRole(root.token))[0], target);
+  },
+};
+
+export const extended = {
+  async 'the newest backup is restored from any directory'(world) {
+    const { tab } = world;
+    const directory = await mkdtemp(`${tmpdir()}/keelson-restore-`);
+    try {
+      await tab.go('#backups');
+      await run(world, tab, 'Restore the newest state', '', directory);
+      assert.deepEqual(await readdir(directory), ['restored']);
+    } finally {
+      await rm(directory, { recursive: true });
+    }
   },
 };

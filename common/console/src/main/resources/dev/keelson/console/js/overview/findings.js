@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { link } from '../core/address.js';
 import { fromBase64 } from '../core/bytes.js';
 import { plural } from '../core/format.js';
-import { quote } from '../core/shell.js';
+import { addressed } from '../core/shell.js';
 import { CommandLine, useConnectionFlags } from '../parts/command.js';
 import { Dialog } from '../parts/dialog.js';
 import { html } from '../parts/html.js';
@@ -11,13 +11,6 @@ import { Notice } from '../parts/states.js';
 import { safe } from '../parts/text.js';
 
 const SHOWN_AT_FIRST = 2;
-
-// The others read files on a member's machine, or name two clusters.
-const CALLS_THIS_CLUSTER = /^keelson (?!doctor [^-]|migrate|recover|snapshot (verify|restore))/;
-
-/** The member's advice names advertised addresses, which may lead elsewhere from here. @param {string} line @param {string[]} flags */
-const addressed = (line, flags) =>
-  CALLS_THIS_CLUSTER.test(line) ? [line.replace(/ --endpoints=('[^']*'|\S+)$/, ''), ...flags.map(quote)].join(' ') : line;
 
 /** @param {Api.Level | undefined} level */
 export const toneOf = (level) => (level === 'ACT_NOW' ? 'bad' : level === 'WARNING' ? 'warn' : 'quiet');
