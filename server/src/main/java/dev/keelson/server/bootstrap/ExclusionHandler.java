@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out why a running member can no longer take part in its cluster, records that in its data
- * directory, and stops it. {@link ReadmissionPlanner} acts on the record at the next start.
- * Thread-safe.
+ * directory, and stops it. {@link ReadmissionPlanner} acts on the record at the next start. The
+ * reasons name no revision, because the store may not have replayed the WAL yet. Thread-safe.
  */
 public final class ExclusionHandler implements MemberFailure {
   private static final Logger log = LoggerFactory.getLogger(ExclusionHandler.class);
@@ -99,9 +99,8 @@ public final class ExclusionHandler implements MemberFailure {
   }
 
   private void startedWithoutItsData(List<String> urls) {
-    long revision = storage.store().current().revision();
-    if (revision > 1) {
-      stop(State.CONFLICT, ReadmissionPlanner.twoHistories(name(), revision), urls);
+    if (storage.store().current().revision() > 1) {
+      stop(State.CONFLICT, ReadmissionPlanner.twoHistories(name()), urls);
     } else {
       stop(State.FALSE_START, "member " + name() + " started without the data that it had", urls);
     }
@@ -134,13 +133,9 @@ public final class ExclusionHandler implements MemberFailure {
   private void outlivedByRecovery(MemberTable theirs) {
     String reason =
         ("member %s (%x) and a majority of its cluster were removed by %s, probably in a forced"
-                + " recovery. Its data directory, at revision %d, may hold acknowledged writes"
+                + " recovery. Its data directory may hold acknowledged writes"
                 + " that the cluster lacks: keep a copy, and compare it with keelson recover")
-            .formatted(
-                name(),
-                self(),
-                String.join(",", theirs.peerUrls()),
-                storage.store().current().revision());
+            .formatted(name(), self(), String.join(",", theirs.peerUrls()));
     if (record(new Exclusion(State.REMOVED, reason, theirs.peerUrls()))) {
       log.error("{}", reason);
       context.events().memberExpelled(new MemberStop.Removed());
@@ -189,10 +184,9 @@ public final class ExclusionHandler implements MemberFailure {
     } else {
       stop(
           State.ONLY_COPY,
-          ("member %s has acknowledged writes, up to revision %d, that the leader %s and its"
+          ("member %s has acknowledged writes that the leader %s and its"
                   + " majority have lost, probably to an old copy of a disk (%s)")
-              .formatted(
-                  name(), storage.store().current().revision(), leaderName, lost.getMessage()),
+              .formatted(name(), leaderName, lost.getMessage()),
           List.of());
     }
   }

@@ -47,9 +47,8 @@ record ReadmissionPlanner(StartupFacts facts, MemberData member) {
         : exclusion.state().advice();
   }
 
-  static String twoHistories(String name, long revision) {
-    return "member %s has data up to revision %d from another timeline than that of its peers"
-        .formatted(name, revision);
+  static String twoHistories(String name) {
+    return "member %s has data from another timeline than that of its peers".formatted(name);
   }
 
   /**
@@ -65,7 +64,7 @@ record ReadmissionPlanner(StartupFacts facts, MemberData member) {
     // A write may have arrived while the member was stopping.
     var exclusion =
         recorded.state() == State.FALSE_START && data.hasClientWrites()
-            ? new Exclusion(State.CONFLICT, twoHistories(facts.name(), data.revision()), List.of())
+            ? new Exclusion(State.CONFLICT, twoHistories(facts.name()), List.of())
             : recorded;
     // A conflict may be over if the peers have their data back. Otherwise they refuse again.
     boolean retries =

@@ -183,7 +183,10 @@ class StaleDataScenarioTest {
         soon().until(() -> cluster.client(2).put("other", "1") > 0);
       }
 
-      assertThat(stopsWith(72, cluster, 0)).contains("keep this member's data");
+      // The store may not have replayed the WAL yet.
+      assertThat(stopsWith(72, cluster, 0))
+          .contains("keep this member's data")
+          .doesNotContain("revision");
       assertThatThrownBy(() -> cluster.start(0))
           .isInstanceOf(CorruptDataException.class)
           .hasMessageContaining("keep this member's data");
