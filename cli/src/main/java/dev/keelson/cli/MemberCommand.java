@@ -11,6 +11,7 @@ import dev.keelson.server.MemberStop;
 import dev.keelson.server.StartException;
 import dev.keelson.server.config.HeapShare;
 import dev.keelson.server.config.ServerCommand;
+import dev.keelson.server.support.AddressCache;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -84,6 +85,7 @@ final class MemberCommand {
   }
 
   private int serve(ServerCommand.Run run) {
+    AddressCache.shorten();
     Runnable lastAction = process.get();
     OptimizingCompiler.yieldToRequests();
     var unwritable = LogSetup.begin(run.config().log());

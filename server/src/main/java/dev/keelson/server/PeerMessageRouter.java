@@ -83,6 +83,11 @@ record PeerMessageRouter(
   }
 
   @Override
+  public long termLeader() {
+    return replica.termLeader();
+  }
+
+  @Override
   public boolean mayKnowMore(long peer, long membersVersion) {
     return mayKnowMore(replica.status(), peer, membersVersion);
   }

@@ -7,11 +7,11 @@ import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.server.admin.PeerMembers;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.support.AddressCache;
 import dev.keelson.tls.TlsContexts;
 import dev.keelson.tls.TlsException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.Security;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -79,9 +79,7 @@ public final class PodCommand {
       System.out.print(HELP);
       return 0;
     }
-    // A pod gets a new address at each start, and has no DNS record in between.
-    Security.setProperty("networkaddress.cache.ttl", "2");
-    Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    AddressCache.shorten();
     try {
       var pod = new PodCommand(PodFlags.parse(args), command);
       var ready = pod.awaitStart();

@@ -22,11 +22,13 @@ public final class BootstrapChecks implements AutoCloseable {
   private final StartupContext context;
   private final MemberStorage storage;
   private final Optional<RestoredRevision> restored;
+  private final FirstVote firstVote;
   private final AtomicBoolean stopped = new AtomicBoolean();
   private volatile Optional<PeerDataWatch> watch = Optional.empty();
 
   /** Must be created before the log is handed to its thread. */
-  public BootstrapChecks(StartupContext context, MemberStorage storage) {
+  BootstrapChecks(StartupContext context, MemberStorage storage, FirstVote firstVote) {
+    this.firstVote = firstVote;
     this.context = context;
     this.storage = storage;
     this.restored = RestoredRevision.of(storage.identity(), storage.wal().base());
@@ -55,10 +57,10 @@ public final class BootstrapChecks implements AutoCloseable {
     return store.applied().index() >= last && store.revision() == EMPTY_REVISION;
   }
 
-  /** Whether Raft may process the message; otherwise the member stops. Thread-safe. */
+  /** Whether Raft may process the message. A conflict stops the member. Thread-safe. */
   public boolean admits(Message message) {
     if (restored.isEmpty()) {
-      return true;
+      return firstVote.admits(message);
     }
     var conflict = restored.get().conflictWith(message);
     conflict.ifPresent(this::stop);

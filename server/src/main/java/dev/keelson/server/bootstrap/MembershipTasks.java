@@ -61,9 +61,11 @@ public final class MembershipTasks {
     this.closeStack = closeStack;
     this.self = storage.identity().memberId();
     this.members = storage.store().members()::table;
-    this.checks = new BootstrapChecks(context, storage);
-    closeStack.add(checks);
     var queries = new PeerQueryExecutor(context.workers(), context.events());
+    this.checks =
+        new BootstrapChecks(
+            context, storage, new FirstVote(config, context.lookup(), storage, queries, replica));
+    closeStack.add(checks);
     closeStack.add(queries);
     this.exclusions = new ExclusionHandler(config, context, storage, queries, replica);
     this.corruption = new CorruptionWatch(context, storage, replica);

@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Peers asked over the network, in real time.
@@ -29,6 +31,8 @@ import java.util.stream.Collectors;
  */
 public record NetworkMemberLookup(MemberQuery query, SrvRecords records, boolean waitsForRepair)
     implements MemberLookup {
+  private static final Logger log = LoggerFactory.getLogger(NetworkMemberLookup.class);
+
   public NetworkMemberLookup(
       Optional<TlsContexts> tls, SrvRecords records, boolean waitsForRepair) {
     this(new MemberQuery(tls), records, waitsForRepair);
@@ -97,6 +101,9 @@ public record NetworkMemberLookup(MemberQuery query, SrvRecords records, boolean
   @Override
   public List<String> awaitCaller(ServerConfig config, long clusterId, Duration timeout)
       throws StartException {
+    log.info(
+        "listening for up to {} ms for members of an existing cluster that expect this member",
+        timeout.toMillis());
     try {
       return FirstCaller.await(PeerTransportSettings.of(config).withTls(tls()), clusterId, timeout);
     } catch (IOException e) {

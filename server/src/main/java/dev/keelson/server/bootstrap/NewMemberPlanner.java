@@ -4,6 +4,7 @@ import static dev.keelson.server.bootstrap.Refusal.ADDRESS_MISMATCH;
 import static dev.keelson.server.bootstrap.Refusal.BACKUPS_EXIST;
 import static dev.keelson.server.bootstrap.Refusal.CANNOT_JOIN;
 import static dev.keelson.server.bootstrap.Refusal.ID_ALREADY_USED;
+import static dev.keelson.server.bootstrap.Refusal.WOULD_SPLIT_CLUSTER;
 
 import dev.keelson.server.bootstrap.PeerAddresses.Likeness;
 import dev.keelson.server.bootstrap.StartupPlan.AwaitCaller;
@@ -21,7 +22,6 @@ import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.PeerUrl;
-import dev.keelson.server.config.BackupLocation;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.config.ServerConfig.InitialCluster.State;
 import dev.keelson.server.datadir.PeerIncarnations;
@@ -50,35 +50,40 @@ final class NewMemberPlanner {
 
   private static final int BACKUP_WAIT_SECONDS = 15;
 
-  /** Longer than a peer waits between two connection attempts. */
-  private static final Duration LISTEN = Duration.ofSeconds(6);
+  /** Covers three connection attempts of a peer, and delays a start by less than 2 s. */
+  static final Duration LISTEN = Duration.ofMillis(1_800);
+
+  /** With backups the start fails otherwise. Up to 0.3.0, a rejected peer pauses for up to 5 s. */
+  private static final Duration LISTEN_WITH_BACKUPS = Duration.ofSeconds(6);
 
   private final StartupFacts facts;
   private final ServerConfig config;
   private final PeerUrlFlags urls;
-  private final Optional<BackupLocation> backups;
+  private final boolean isFirstStart;
 
-  private NewMemberPlanner(StartupFacts facts, Optional<BackupLocation> backups) {
+  private NewMemberPlanner(StartupFacts facts, boolean isFirstStart) {
     this.facts = facts;
     this.config = facts.config();
     this.urls = facts.urls();
-    this.backups = backups;
+    this.isFirstStart = isFirstStart;
   }
 
-  /** Does not bootstrap a new cluster while the backup location holds backups (MB-bootstrap). */
+  /** Looks for an earlier cluster before it bootstraps a new one (MB-bootstrap). */
   static StartupPlan plan(StartupFacts facts) {
-    return plan(facts, facts.config().resources().backup().map(ServerConfig.Backup::location));
+    return plan(facts, true);
   }
 
-  private static StartupPlan plan(StartupFacts facts, Optional<BackupLocation> backups) {
+  private static StartupPlan plan(StartupFacts facts, boolean isFirstStart) {
     return facts.after(
         new Discover(),
         found ->
-            new NewMemberPlanner(facts.with(facts.config().with(found)), backups).checkAddress(1));
+            new NewMemberPlanner(facts.with(facts.config().with(found)), isFirstStart)
+                .checkAddress(1));
   }
 
-  static StartupPlan planIgnoringBackups(StartupFacts facts) {
-    return plan(facts, Optional.empty());
+  /** For a member with a part of its data: neither looks for backups nor listens for peers. */
+  static StartupPlan planLaterStart(StartupFacts facts) {
+    return plan(facts, false);
   }
 
   /** The member's URLs in {@code --initial-cluster} must lead to the advertised ones. */
@@ -145,23 +150,30 @@ final class NewMemberPlanner {
     return facts.after(
         new QueryPeers(urls.others(), SECOND, round),
         responses -> {
-          var related =
-              responses.values().stream().filter(table -> isSameCluster(table, initial)).toList();
-          var same =
-              related.stream().filter(table -> table.clusterId() == initial.clusterId()).toList();
           // A published name shows that the cluster has had a quorum.
           boolean isRunning =
-              same.stream().anyMatch(table -> table.members().stream().anyMatch(Member::isStarted));
-          return (related.isEmpty()
-                  ? Optional.<StartupPlan>empty()
-                  : rejoin(StartupFacts.newest(related)))
-              .or(
+              responses.values().stream()
+                  .filter(table -> table.clusterId() == initial.clusterId())
+                  .anyMatch(table -> table.members().stream().anyMatch(Member::isStarted));
+          return planIfKnown(responses.values(), plan)
+              .orElseGet(
                   () ->
-                      same.stream()
-                          .flatMap(table -> refuseUsedId(table, plan.id()).stream())
-                          .findFirst())
-              .orElseGet(() -> isRunning ? plan : checkBackups(plan, round, waitingSince));
+                      isRunning || !isFirstStart ? plan : checkBackups(plan, round, waitingSince));
         });
+  }
+
+  /** Empty unless one of these peers knows that this member has had data. */
+  private Optional<StartupPlan> planIfKnown(Collection<MemberTable> responses, Bootstrap plan) {
+    var related = responses.stream().filter(table -> isSameCluster(table, plan.cluster())).toList();
+    return (related.isEmpty()
+            ? Optional.<StartupPlan>empty()
+            : rejoin(StartupFacts.newest(related)))
+        .or(
+            () ->
+                related.stream()
+                    .filter(table -> table.clusterId() == plan.cluster().clusterId())
+                    .flatMap(table -> refuseUsedId(table, plan.id()).stream())
+                    .findFirst());
   }
 
   /** Also if this member now has another address than the one from which the IDs were derived. */
@@ -188,17 +200,21 @@ final class NewMemberPlanner {
 
   /** Exits rather than waits indefinitely, so that the next start finds a volume mounted late. */
   private StartupPlan checkBackups(Bootstrap plan, int round, OptionalLong waitingSince) {
+    boolean isAlone = urls.others().isEmpty();
+    var withoutBackups =
+        isAlone && urls.isReachableFromOtherHosts() ? awaitCaller(plan, LISTEN, plan) : plan;
+    var backups = config.resources().backup();
     if (backups.isEmpty()) {
-      return plan;
+      return withoutBackups;
     }
     return facts.after(
-        new FindBackups(backups.get()),
+        new FindBackups(backups.get().location()),
         found -> {
           if (found.isEmpty()) {
-            return plan;
+            return withoutBackups;
           }
-          return urls.others().isEmpty()
-              ? awaitCaller(plan.cluster().clusterId(), found.get())
+          return isAlone
+              ? awaitCaller(plan, LISTEN_WITH_BACKUPS, refuseForBackups(found.get()))
               : awaitMemberWithData(found.get(), round, waitingSince);
         });
   }
@@ -217,23 +233,51 @@ final class NewMemberPlanner {
         });
   }
 
-  /** The flags of a cluster's first member name no peers, but later members keep calling it. */
-  private StartupPlan awaitCaller(long clusterId, String location) {
+  /**
+   * The flags of a cluster's first member name no peers, but later members keep calling it. After a
+   * restore or a takeover of etcd, their cluster ID may not be the one that the flags give.
+   */
+  private StartupPlan awaitCaller(Bootstrap plan, Duration timeout, StartupPlan otherwise) {
     boolean needsTls = urls.own().stream().allMatch(PeerUrl::isHttps);
     return facts.after(
-        new AwaitCaller(clusterId, LISTEN),
-        claimed ->
-            facts.after(
-                new QueryPeers(
-                    claimed.stream().filter(url -> !needsTls || PeerUrl.isHttps(url)).toList(),
-                    SECOND,
-                    1),
-                responses ->
-                    responses.values().stream()
-                        .filter(table -> table.clusterId() == clusterId)
-                        .flatMap(table -> rejoin(table).stream())
-                        .findFirst()
-                        .orElseGet(() -> refuseForBackups(location))));
+        new AwaitCaller(MemberLookup.ANY_CLUSTER, timeout),
+        claimed -> {
+          var callers =
+              claimed.stream()
+                  .filter(url -> PeerUrl.parse(url).isPresent())
+                  .filter(url -> !needsTls || PeerUrl.isHttps(url))
+                  .toList();
+          return callers.isEmpty()
+              ? otherwise
+              : facts.after(
+                  new QueryPeers(callers, SECOND.multipliedBy(2), 1),
+                  responses ->
+                      planIfKnown(responses.values(), plan)
+                          .or(() -> refuseIfExpected(callers, responses.values()))
+                          .orElse(otherwise));
+        });
+  }
+
+  /** Only a response can show that the caller's cluster merely had this address before. */
+  private Optional<StartupPlan> refuseIfExpected(
+      List<String> callers, Collection<MemberTable> responses) {
+    boolean isExpected =
+        responses.stream()
+            .flatMap(table -> table.members().stream())
+            .anyMatch(member -> member.name().equals(facts.name()));
+    if (!isExpected && !responses.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        WOULD_SPLIT_CLUSTER.because(
+            "this member has no data, but the member at %s expects it in an existing cluster%s, so"
+                + " there would be two separate clusters. If the volume of %s is not mounted, mount"
+                + " it. To rejoin, list all members in --initial-cluster and set"
+                + " --initial-cluster-state=existing. To start a new cluster, first stop the"
+                + " members of the existing one, or remove this member from it",
+            String.join(",", callers),
+            isExpected ? "" : " and does not respond to queries",
+            facts.directory().root()));
   }
 
   private StartupPlan refuseForBackups(String location) {

@@ -4,6 +4,7 @@ import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.NotReadyReason;
+import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.replication.transport.MemberQuery;
 import java.time.Duration;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the other processes of a cluster report about themselves, by peer URL. */
@@ -76,6 +78,52 @@ public record PeerHealth(Map<String, MemberQuery.Answer> responses) {
         .filter(one -> isRejoining(table, one))
         .findFirst()
         .map(one -> "member " + one.nameOrId() + " must finish its rejoin first");
+  }
+
+  /**
+   * Why a member without data must not vote for this candidate; empty if it may. Only a peer that
+   * has met an earlier disk of the member can have counted on that disk.
+   */
+  Optional<String> obstacleToFirstVote(ServerIdentity self, long candidate) {
+    var tables =
+        responses.values().stream()
+            .filter(response -> response.by() != self.memberId())
+            .map(MemberQuery.Answer::members)
+            .toList();
+    if (tables.isEmpty()) {
+      return Optional.of("no other member responds");
+    }
+    if (tables.stream()
+        .flatMap(table -> table.find(self.memberId()).stream())
+        .anyMatch(known -> known.hasRun() && known.incarnation() != self.incarnation())) {
+      return Optional.of("a peer knows it with another data directory");
+    }
+    var others =
+        StartupFacts.newest(tables).voters().stream()
+            .filter(voter -> voter.id() != self.memberId())
+            .toList();
+    var absent = others.stream().filter(voter -> from(voter).findAny().isEmpty()).toList();
+    // With the candidate's followers still in its term, the others cannot have elected a leader.
+    var followers =
+        others.stream()
+            .filter(voter -> from(voter).anyMatch(response -> response.termLeader() == candidate))
+            .map(Member::id)
+            .toList();
+    int voters = others.size() + 1;
+    boolean wasLastLeader = followers.contains(candidate) && followers.size() >= voters / 2;
+    // Two majorities of an even number of voters share a second member.
+    boolean isRedundant = voters % 2 == 0 && others.size() - absent.size() >= voters / 2;
+    return absent.isEmpty() || wasLastLeader || isRedundant
+        ? Optional.empty()
+        : Optional.of(
+            absent.stream()
+                .map(voter -> voter.nameOrId() + " at " + String.join(",", voter.peerUrls()))
+                .collect(Collectors.joining(" and ", "only ", " can rule that out")));
+  }
+
+  /** A process that rejoins at the member's address has another ID. */
+  private Stream<MemberQuery.Answer> from(Member member) {
+    return of(member).filter(response -> response.by() == member.id());
   }
 
   private boolean isRejoining(MemberTable table, Member member) {

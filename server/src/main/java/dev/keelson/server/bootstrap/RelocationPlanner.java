@@ -24,7 +24,7 @@ import java.util.Optional;
  * would run a member twice or split a member from its running cluster.
  */
 record RelocationPlanner(StartupFacts facts, MemberFile file, boolean deletesExclusion) {
-  /** Also twice the longest pause between a peer's connection attempts. */
+  /** Also longer than the pause between a peer's connection attempts. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** What a restore records if it is given no peer URL. */

@@ -172,7 +172,7 @@ final class StartupPlanner {
     if (!mayRejoin || directory.hasFirstLayout()) {
       return refusal;
     }
-    return switch (NewMemberPlanner.planIgnoringBackups(facts)) {
+    return switch (NewMemberPlanner.planLaterStart(facts)) {
       case Observation<?> observation -> observation;
       case Rejoin rejoin -> new MoveAside(rejoin);
       case Decision unused -> refusal;
@@ -295,7 +295,7 @@ final class StartupPlanner {
 
   /** The first start was interrupted, or the WAL is complete and can rebuild a lost store. */
   private StartupPlan withoutStore(MemberData member, DataSummary data) {
-    var plan = NewMemberPlanner.planIgnoringBackups(facts);
+    var plan = NewMemberPlanner.planLaterStart(facts);
     if (!(plan instanceof Create create)) {
       return plan;
     }

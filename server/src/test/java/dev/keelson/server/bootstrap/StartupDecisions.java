@@ -234,10 +234,10 @@ final class StartupDecisions {
               "restored alone",
               NEW,
               KNOW_A,
-              "Restored or renamed data of a single member, while a running cluster expects this"
-                  + " member"
+              "A single member with restored, renamed or no data, which a running cluster expects"
                   + " (`there would be two separate clusters`)",
-              "Start empty to rejoin, restore all members, or add `--force-new-cluster`"),
+              "To rejoin, start empty with all members in `--initial-cluster`. Otherwise restore"
+                  + " all members, or add `--force-new-cluster` to use the data"),
           row(
               Refusal.DATA_OF_ANOTHER_MEMBER,
               "member",

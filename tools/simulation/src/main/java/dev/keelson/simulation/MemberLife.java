@@ -115,7 +115,7 @@ public final class MemberLife {
 
   /** Whether peers must refuse it: it need not keep the promises made under its id. */
   boolean isWiped() {
-    return impostor || member.isWiped();
+    return impostor || member.isIgnored();
   }
 
   /** A peer refuses it permanently. */

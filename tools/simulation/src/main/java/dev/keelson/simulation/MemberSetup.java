@@ -33,7 +33,7 @@ record MemberSetup(Settings settings, List<String> flags, Optional<ServerConfig.
                 "--name=m" + number,
                 "--data-dir=/data",
                 "--initial-cluster-token=" + TOKEN,
-                "--listen-peer-urls=http://127.0.0.1:2380",
+                "--listen-peer-urls=http://0.0.0.0:2380",
                 "--initial-advertise-peer-urls=" + url,
                 "--listen-client-urls=http://127.0.0.1:2379",
                 "--advertise-client-urls=http://127.0.0.1:2379",

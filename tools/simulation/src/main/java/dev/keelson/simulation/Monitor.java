@@ -422,7 +422,7 @@ final class Monitor {
         now);
   }
 
-  private long durableAt(long member) {
+  long durableAt(long member) {
     var seen = members.get(member);
     return Math.max(seen == null ? 0 : seen.durable(), forgotten.getOrDefault(member, 0L));
   }

@@ -74,11 +74,7 @@ final class Nemesis {
       case CRASH_OF_ALL_AT -> victim.crashWithAll(disks.crashAt(fault));
       case DISK_ERROR_AT -> victim.troubleDisk(disks.errorAt(fault));
       case LIE -> lie(victim, fault);
-      case WIPE -> {
-        if (world.isKnownToAll(victim) && world.mayLoseDataOf(victim)) {
-          victim.wipe(fault.durationNanos());
-        }
-      }
+      case WIPE -> wipe(victim, fault);
       case ROT -> disks.rot(victim, fault);
       case STRAY_WRITE -> disks.writeAstray(victim, fault);
       case BAD_READ -> disks.misread(victim, fault, ReadFaults.Verdict.FLIP);
@@ -105,6 +101,24 @@ final class Nemesis {
           world.mishaps().strike(victim, fault);
       case LONELY_LEADER -> world.monitor().whenElected(id -> leaveAlone(id, fault));
     }
+  }
+
+  /** A peer that has neither met the victim nor has entries could not detect the loss (ADR 13). */
+  private void wipe(SimulatedMember victim, Fault fault) {
+    var others = world.members().stream().filter(other -> other != victim).toList();
+    if (others.stream().anyMatch(other -> other.life().isEmpty())) {
+      return;
+    }
+    var strangers = others.stream().filter(other -> !hasMet(other, victim)).toList();
+    if (strangers.stream().allMatch(other -> world.hasEntries(other.id()))
+        && world.mayLoseDataOf(victim)) {
+      victim.wipe(fault.durationNanos(), strangers.isEmpty());
+    }
+  }
+
+  private static boolean hasMet(SimulatedMember peer, SimulatedMember member) {
+    var table = peer.life().orElseThrow().core().peerIncarnations().membersAsMet();
+    return table.find(member.id()).filter(known -> known.incarnation() != 0).isPresent();
   }
 
   private void isolate(SimulatedMember victim, Fault fault) {

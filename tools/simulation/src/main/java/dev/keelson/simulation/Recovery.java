@@ -119,7 +119,7 @@ final class Recovery {
     others.removeIf(member -> member.isRetired() || gone.contains(member) || lost.contains(member));
     int wanted = chance.between(1, Math.max(1, others.size()));
     while (!others.isEmpty()
-        && (core.size() < wanted || !configurations.canDecide(this::isThereOrWillBe))) {
+        && (core.size() < wanted || !configurations.canDecide(this::isSureToVote))) {
       core.add(others.remove(chance.nextInt(others.size())));
     }
     others.forEach(SimulatedMember::retire);
@@ -136,8 +136,8 @@ final class Recovery {
     return member.isWiped() || (unreliable && world.canDecideWithout(member));
   }
 
-  private boolean isThereOrWillBe(long id) {
-    return world.find(id).map(core::contains).orElse(true);
+  private boolean isSureToVote(long id) {
+    return world.find(id).filter(core::contains).isPresent() && world.hasEntries(id);
   }
 
   private void heal() {

@@ -161,6 +161,11 @@ final class Scenario {
       add(at, kind, victim, scenario.chance.nextInt(1 << 20), forSeconds);
     }
 
+    /** Adds a fault for the member with this number. */
+    void strike(Kind kind, int member, double forSeconds) {
+      add(after(0), kind, Victim.ANY, member, forSeconds);
+    }
+
     /** Stalls one worker of the victim. */
     void stall(double later, String worker, Victim victim, double forSeconds) {
       add(after(later), Kind.STALL, victim, Nemesis.toStall(worker), forSeconds);

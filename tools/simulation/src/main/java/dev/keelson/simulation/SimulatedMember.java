@@ -26,8 +26,10 @@ import dev.keelson.server.state.watch.WatchLimits;
 import dev.keelson.storage.mvcc.engine.MemoryEngines;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,7 @@ public final class SimulatedMember {
   private long id;
   private final String url;
   private final MemberTuning tuning;
+  private final Set<SimulatedDisk> startedUnreachable = new HashSet<>();
   private SimulatedDisk disk;
   private final Chance chance;
   private final double clockRate;
@@ -62,6 +65,7 @@ public final class SimulatedMember {
   private boolean lies;
   private boolean liedAndLostPower;
   private boolean wiped;
+  private boolean ignored;
   private boolean damaged;
   private boolean strayed;
 
@@ -143,12 +147,11 @@ public final class SimulatedMember {
   }
 
   /**
-   * Its process, for clients; empty while it is down. A wiped founder whose flags name only itself
-   * cannot know of its cluster until a peer calls, so no guarantee covers it as a client endpoint.
+   * Its process, for clients; empty while it is down. A wiped founder that no peer could reach at
+   * its start cannot know of its cluster, so no guarantee covers it as a client endpoint.
    */
   public Optional<MemberLife> life() {
-    return process()
-        .filter(one -> !one.isImpostor() || config.initialCluster().members().size() > 1);
+    return process().filter(one -> !one.isImpostor() || !startedUnreachable.contains(disk));
   }
 
   /** Its process, for peers; empty while it is down. */
@@ -169,6 +172,9 @@ public final class SimulatedMember {
       return;
     }
     lives++;
+    if (config.initialCluster().members().size() == 1 && callers().isEmpty()) {
+      startedUnreachable.add(disk);
+    }
     disk.inject(world.planted().disk());
     var clock = new MemberClock(world.timeline(), chance.nextLong() >> 2, clockRate);
     var pace = new Pace(chance.split(), world.settings().speeds());
@@ -203,6 +209,17 @@ public final class SimulatedMember {
     world.monitor().started(starting);
     world.monitor().look(starting);
     world.planted().begins(world, starting);
+  }
+
+  /** A member keeps dialing the peers that it knows. */
+  private List<String> callers() {
+    return world.members().stream()
+        .map(SimulatedMember::url)
+        .filter(
+            peer ->
+                world.ask(this, peer).filter(known -> known.peerUrls().contains(url)).isPresent())
+        .limit(1)
+        .toList();
   }
 
   /** From now on a fault of the disk may stop the member. */
@@ -400,10 +417,18 @@ public final class SimulatedMember {
     world.timeline().plan(nanos, actor(), () -> powerLoss(Survival.NOTHING, RESTART_NANOS));
   }
 
-  /** Replaces the disk by an empty one; the member starts with its first flags. */
-  void wipe(long downNanos) {
+  /**
+   * Replaces the disk by an empty one; the member starts with its first flags.
+   *
+   * @param isKnownToAll otherwise a leader that has never met the member may accept the new disk
+   */
+  void wipe(long downNanos, boolean isKnownToAll) {
     wiped = true;
+    ignored = isKnownToAll;
     down("loses its disk", downNanos);
+    if (!ignored) {
+      world.monitor().rolledBack(id);
+    }
     disk.replace();
   }
 
@@ -432,6 +457,11 @@ public final class SimulatedMember {
   /** Whether its disk is not the one that its peers know. */
   boolean isWiped() {
     return wiped;
+  }
+
+  /** Whether it was wiped, and all its peers refuse it. */
+  boolean isIgnored() {
+    return ignored;
   }
 
   /** The wall clock jumps, and is set right after a while. */
@@ -502,14 +532,9 @@ public final class SimulatedMember {
 
     @Override
     public List<String> awaitCaller(ServerConfig flags, long clusterId, Duration timeout) {
-      // A member keeps dialing the peers that it knows.
-      return world.members().stream()
-          .map(SimulatedMember::url)
-          .filter(
-              peer ->
-                  ask(peer, timeout).filter(known -> known.peerUrls().contains(url)).isPresent())
-          .limit(1)
-          .toList();
+      var callers = callers();
+      callers.forEach(_ -> world.count("founders that a peer called during their start"));
+      return callers;
     }
 
     @Override

@@ -275,6 +275,21 @@ public enum Template {
     }
   },
 
+  /** A member that only one peer has met loses its disk, and then reaches only the other peer. */
+  LATE_MEMBER {
+    @Override
+    void fill(Scenario scenario) {
+      scenario.voters(3);
+      scenario.only(0, 0, 0, 0);
+      int late = scenario.chance.nextInt(3);
+      int lagging = (late + 1) % 3;
+      scenario.at(0).strike(Kind.ISOLATE, late, 5);
+      scenario.at(3.9).strike(Kind.ISOLATE, lagging, 10);
+      scenario.at(11).strike(Kind.WIPE, late, 0.2);
+      scenario.at(11).strike(Kind.ISOLATE, (late + 2) % 3, 12);
+    }
+  },
+
   /** A member gets an empty disk and comes back as another one, while leaders die. */
   REPLACED_DISK {
     @Override

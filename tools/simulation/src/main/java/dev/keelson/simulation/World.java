@@ -465,24 +465,12 @@ public final class World {
 
   /** Whether the others have a majority in every configuration, and so all committed data. */
   boolean canDecideWithout(SimulatedMember one) {
-    return monitor.configurations().canDecide(id -> id != one.id());
+    return monitor.configurations().canDecide(id -> id != one.id() && hasEntries(id));
   }
 
-  /**
-   * Whether all other members run and have stored its incarnation: from then on they refuse any
-   * other disk in its name.
-   */
-  boolean isKnownToAll(SimulatedMember member) {
-    return members.stream()
-        .filter(other -> other != member)
-        .allMatch(
-            other ->
-                other
-                    .life()
-                    .flatMap(
-                        life -> life.core().peerIncarnations().membersAsMet().find(member.id()))
-                    .filter(known -> known.incarnation() != 0)
-                    .isPresent());
+  /** A member without entries may withhold its vote while another voter is absent (MB-id). */
+  boolean hasEntries(long id) {
+    return monitor.durableAt(id) > 0;
   }
 
   /** Ends the run: no guarantee covers what would follow. */
@@ -530,7 +518,9 @@ public final class World {
                 new MemberQuery.Answer(
                     life.id(),
                     life.core().peerIncarnations().membersAsMet(),
-                    life.router().health()));
+                    life.router().health(),
+                    Optional.empty(),
+                    life.router().termLeader()));
   }
 
   /** The same for one that wants to be a member again. */

@@ -88,7 +88,10 @@ class TemplateTest {
       case SECOND_WIPE ->
           List.of("members wiped twice", "empty members that started under an old id");
       case GROWN_FROM_ONE ->
-          List.of("founders of a grown cluster wiped", "members that exited to rejoin");
+          List.of(
+              "founders of a grown cluster wiped",
+              "founders that a peer called during their start",
+              "members that exited to rejoin");
       case LOW_DISKS -> List.of("members that stood aside");
       case ROLLING_UPGRADE ->
           List.of(
@@ -102,6 +105,7 @@ class TemplateTest {
               "certificates refused: FOR_SERVERS",
               "unfinished handshakes");
       case WIPED_DISK -> List.of("starts refused on a wiped disk");
+      case LATE_MEMBER -> List.of("wiped members that their peers refused");
       case LYING_DISK -> List.of("starts refused after the disk had lied");
       case POWER_LOSS_AHEAD_OF_THE_WAL -> List.of("starts with a store ahead of the WAL");
       case DAMAGE ->

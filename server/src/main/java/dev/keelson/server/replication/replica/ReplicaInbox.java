@@ -60,6 +60,7 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
   private final AtomicLong nextRequestId;
   private volatile RaftStatus status;
   private volatile boolean hasHadLeader;
+  private volatile long termLeader;
   private volatile boolean persistedWakes = true;
   private volatile boolean appliedWakes = true;
   private volatile boolean open = true;
@@ -282,10 +283,20 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
   // ---- For the loop -----------------------------------------------------------------------------
 
   void publish(RaftStatus newStatus) {
+    if (newStatus.leaderId() != termLeader
+        && (newStatus.hasLeader() || newStatus.term() != status.term())) {
+      termLeader = newStatus.leaderId();
+    }
     status = newStatus;
     if (!hasHadLeader && newStatus.hasLeader()) {
       hasHadLeader = true;
     }
+  }
+
+  /** The leader of this member's term, even if it leads no more; 0 if this process knew none. */
+  @Override
+  public long termLeader() {
+    return termLeader;
   }
 
   /** Whether this member has known a leader since its start. */

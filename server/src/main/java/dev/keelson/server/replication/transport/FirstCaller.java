@@ -59,7 +59,9 @@ public final class FirstCaller implements FrameHandler {
   public void onFrame(FrameConnection connection, FrameKind kind, ByteBuf body) throws IOException {
     if (kind == FrameKind.HELLO) {
       var hello = Frames.parse(body, Hello::parseFrom);
+      // A member that is still joining does not know its URLs, and must not hide other callers.
       if (hello.getMagic() == Handshake.MAGIC
+          && hello.getPeerUrlsCount() > 0
           && (clusterId == ANY_CLUSTER || hello.getClusterId() == clusterId)) {
         peerUrls.complete(List.copyOf(hello.getPeerUrlsList()));
       }

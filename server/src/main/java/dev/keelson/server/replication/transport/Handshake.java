@@ -159,7 +159,7 @@ final class Handshake {
                 theirs.getRevision()));
   }
 
-  private static boolean isFinal(Refusal refusal) {
+  static boolean isFinal(Refusal refusal) {
     return refusal.getReason() == Refusal.Reason.REMOVED
         || refusal.getReason() == Refusal.Reason.REPLACED;
   }

@@ -155,6 +155,7 @@ final class InboundPeer implements FrameHandler {
             .setMember(context.self().memberId())
             .setTable(MemberTableCodec.encode(members))
             .setVersion(members.version())
+            .setTermLeader(context.listener().termLeader())
             .setWaitsFor(waitsFor.map(NotReadyReason::text).orElse(""))
             .setWaitsForCode(waitsFor.map(reason -> reason.code().id()).orElse(""))
             .build());

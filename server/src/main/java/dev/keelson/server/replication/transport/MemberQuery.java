@@ -64,12 +64,17 @@ public final class MemberQuery {
    * @param by its id
    * @param waitsFor why the process is no member again; empty if only the leader could tell
    * @param etcd of one that is no member yet itself, and was started on etcd's data
+   * @param termLeader the leader of its term, even if that leads no more; 0 if unknown
    */
   public record Answer(
-      long by, MemberTable members, Optional<NotReadyReason> waitsFor, Optional<EtcdData> etcd) {
+      long by,
+      MemberTable members,
+      Optional<NotReadyReason> waitsFor,
+      Optional<EtcdData> etcd,
+      long termLeader) {
     /** Of a member. */
     public Answer(long by, MemberTable members, Optional<NotReadyReason> waitsFor) {
-      this(by, members, waitsFor, Optional.empty());
+      this(by, members, waitsFor, Optional.empty(), 0);
     }
 
     /** To a plain query, 0.2.0 and earlier never report that they have none. */
@@ -106,7 +111,8 @@ public final class MemberQuery {
               Optional.of(answer.getWaitsFor())
                   .filter(text -> !text.isEmpty())
                   .map(text -> NotReadyReason.parse(answer.getWaitsForCode(), text)),
-              answer.hasEtcd() ? Optional.of(decode(answer.getEtcd())) : Optional.empty()));
+              answer.hasEtcd() ? Optional.of(decode(answer.getEtcd())) : Optional.empty(),
+              answer.getTermLeader()));
     } catch (SSLException e) {
       logOnce(peerUrl, HandshakeFailure.reason(e));
       return Optional.empty();

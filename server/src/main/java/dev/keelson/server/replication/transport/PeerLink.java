@@ -46,6 +46,9 @@ final class PeerLink implements FrameHandler {
   /** The connection broke, and it is not known yet whether the peer is there. */
   private boolean lost;
 
+  /** The peer has refused the current connection permanently. */
+  private boolean expelled;
+
   /** The connection that is being opened leads to a former address. */
   private boolean movedWhileDialling;
 
@@ -408,6 +411,7 @@ final class PeerLink implements FrameHandler {
 
   private void onRefusal(FrameConnection connection, Refusal refusal) {
     log.refused(refusal);
+    expelled = Handshake.isFinal(refusal);
     connection.close(Cause.REFUSED, refusal.getDetail());
     if (claimedVersion != 0 && !context.members().get().hasOnlyFounder(context.self().memberId())) {
       return; // only a member on record can end this one, if there is any
@@ -466,7 +470,9 @@ final class PeerLink implements FrameHandler {
   }
 
   private void rest(boolean refused) {
-    long millis = backoff.nextMillis(refused);
+    // After any other refusal, the peer may restart empty, and must then hear of its cluster soon.
+    long millis = backoff.nextMillis(expelled);
+    expelled = false;
     var retry = context.after(millis, this::dial);
     become(new State.Resting(retry, refused));
   }

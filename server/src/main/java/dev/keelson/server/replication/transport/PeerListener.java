@@ -71,4 +71,9 @@ public interface PeerListener {
   default Optional<NotReadyReason> health() {
     return Optional.empty();
   }
+
+  /** The leader of this member's term, even if it leads no more; 0 if unknown. */
+  default long termLeader() {
+    return 0;
+  }
 }

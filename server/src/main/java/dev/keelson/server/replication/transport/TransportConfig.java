@@ -86,8 +86,10 @@ public record TransportConfig(
    * How patient the transport is.
    *
    * @param firstRetry the wait after the first failed dial; doubles up to the longest
-   * @param longestRetry the wait between dials to a peer that is down
-   * @param longestRefusedRetry the wait between dials to a peer that refuses us
+   * @param longestRetry the wait between dials to a peer that is down. A peer that has lost its
+   *     data listens for them only briefly (MB-bootstrap)
+   * @param longestRefusedRetry the wait between dials to a peer that has expelled us, or refuses a
+   *     snapshot
    * @param connectTimeout until a dial that is not answered has failed
    * @param tick the unit of the two counts below, and the time between pings
    * @param handshakeTicks until a connection must have sent its hello
@@ -105,7 +107,7 @@ public record TransportConfig(
     public static Timing defaults() {
       return new Timing(
           Duration.ofMillis(30),
-          Duration.ofSeconds(1),
+          Duration.ofMillis(500),
           Duration.ofSeconds(5),
           Duration.ofSeconds(2),
           Duration.ofSeconds(1),

@@ -64,7 +64,8 @@ class EtcdRestartTest {
 
     @Override
     public Announcement announce(EtcdData data, List<Member> members) {
-      answers.put(id, new Answer(id, data.tableWith(members), Optional.empty(), Optional.of(data)));
+      answers.put(
+          id, new Answer(id, data.tableWith(members), Optional.empty(), Optional.of(data), 0));
       return this;
     }
 

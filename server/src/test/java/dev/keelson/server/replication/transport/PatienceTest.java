@@ -22,7 +22,7 @@ class PatienceTest {
   @MethodSource("seeds")
   void waitsDoubleWithJitterUpToTheLongest(long seed) {
     var backoff = new DialBackoff(Timing.defaults(), new SeededRandom(seed));
-    for (long expected : new long[] {30, 60, 120, 240, 480, 960, 1000, 1000, 1000}) {
+    for (long expected : new long[] {30, 60, 120, 240, 480, 500, 500, 500}) {
       assertThat(backoff.nextMillis(false)).isBetween(expected / 2, expected);
     }
     backoff.succeeded();
