@@ -59,6 +59,7 @@ public final class SimulatedMember {
   private boolean held;
   private long pausedUntil;
   private long mayStartAt;
+  private long startedAt;
   private int lives;
   private long wallOffsetSeconds;
   private boolean takesAllWithIt;
@@ -159,6 +160,10 @@ public final class SimulatedMember {
     return life != null && life.isBegun() ? Optional.of(life) : Optional.empty();
   }
 
+  long uptimeNanos() {
+    return world.timeline().now() - startedAt;
+  }
+
   boolean isPaused() {
     return pausedUntil > world.timeline().now();
   }
@@ -172,6 +177,7 @@ public final class SimulatedMember {
       return;
     }
     lives++;
+    startedAt = world.timeline().now();
     if (config.initialCluster().members().size() == 1 && callers().isEmpty()) {
       startedUnreachable.add(disk);
     }

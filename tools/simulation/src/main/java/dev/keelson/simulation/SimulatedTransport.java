@@ -11,6 +11,7 @@ import dev.keelson.server.datadir.PeerIncarnations;
 import dev.keelson.server.replication.transport.MemberTransport;
 import dev.keelson.server.replication.transport.PeerFrames;
 import dev.keelson.server.replication.transport.TransferListener;
+import dev.keelson.server.replication.transport.TransportConfig;
 import dev.keelson.storage.snapshot.SnapshotSource;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,6 +23,11 @@ import java.util.function.Consumer;
 /** The messages that one process of a member sends, in production's wire format. */
 final class SimulatedTransport implements MemberTransport {
   private static final long DIAL_NANOS = 1_000_000_000;
+
+  /** How long a wiped founder may run before its peers dial again. */
+  private static final long DIAL_PAUSE_NANOS =
+      TransportConfig.Timing.defaults().longestRetry().toNanos();
+
   private static final long REDIAL_NANOS = 50_000_000;
   private static final long UNREACHABLE_NANOS = 1_000_000_000;
 
@@ -203,6 +209,9 @@ final class SimulatedTransport implements MemberTransport {
       return false;
     }
     if (there.isImpostor() && theirs.find(life.id()).isEmpty()) {
+      if (there.member().uptimeNanos() < DIAL_PAUSE_NANOS) {
+        return false;
+      }
       there.enter(() -> there.callBack(life.id()));
     }
     if (there.id() != addressee) {
