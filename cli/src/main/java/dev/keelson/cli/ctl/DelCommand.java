@@ -1,14 +1,32 @@
 package dev.keelson.cli.ctl;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.KVGrpc;
+import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.etcdserverpb.RequestOp;
+import dev.keelson.api.etcdserverpb.TxnRequest;
+import dev.keelson.cli.ctl.print.RawText;
+import dev.keelson.client.AccessDeniedException;
+import dev.keelson.client.KeelsonException;
 import dev.keelson.server.support.ShellCommand;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** {@code del}: deletes keys. */
 final class DelCommand implements CtlCommand {
   private static final int SECONDS_TO_CANCEL = 2;
+
+  private final Predicate<Terminal> isInteractive;
+
+  DelCommand() {
+    this(Prompt::isPossible);
+  }
+
+  DelCommand(Predicate<Terminal> isInteractive) {
+    this.isInteractive = isInteractive;
+  }
 
   @Override
   public String name() {
@@ -47,17 +65,33 @@ final class DelCommand implements CtlCommand {
     if (!request.getRangeEnd().isEmpty()
         && !session.call().isEtcds()
         && deleted.fields().getDeleted() > 0
-        && Prompt.isPossible(session.terminal())
+        && isInteractive.test(session.terminal())
         && !FollowUp.isEtcd(session)) {
-      suggestUndo(deleted.fields().getHeader().getRevision(), arguments, session);
+      ByteString prefix =
+          FollowUp.mayBeRestricted(arguments)
+              ? KeySpan.of(name(), arguments).enclosingPrefix()
+              : ByteString.EMPTY;
+      suggestUndo(deleted.fields().getHeader().getRevision(), prefix, session);
     }
     return 0;
   }
 
-  private static void suggestUndo(long revision, Arguments arguments, Session session) {
+  /** An undo reads all keys with its prefix, which a restricted user may not be allowed to do. */
+  private static void suggestUndo(long revision, ByteString prefix, Session session) {
+    KeySpan span = KeySpan.prefixOrAll(prefix);
+    var range = RangeRequest.newBuilder().setKey(span.key()).setRangeEnd(span.end());
+    // The server checks the permissions of both branches, and does not run this one.
+    var check = TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestRange(range));
+    try {
+      var _ = session.read(KVGrpc.getTxnMethod(), check.build());
+    } catch (KeelsonException | CtlException e) {
+      if (e instanceof AccessDeniedException) {
+        return;
+      }
+    }
     var undo = ShellCommand.of("keelson undo", Long.toString(revision));
-    if (arguments.isOn(KeySpan.PREFIX.name()) && FollowUp.mayBeRestricted(arguments)) {
-      undo = undo.with("--prefix=" + arguments.words().getFirst());
+    if (!prefix.isEmpty()) {
+      undo = undo.with("--prefix=" + RawText.of(prefix));
     }
     session.terminal().say("To undo this delete: " + session.followUp().command(undo));
   }

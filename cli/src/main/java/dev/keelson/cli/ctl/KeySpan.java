@@ -68,6 +68,16 @@ public record KeySpan(ByteString key, ByteString end) {
         : order.compare(key, other) <= 0 && (end.equals(ZERO) || order.compare(other, end) < 0);
   }
 
+  /** The longest prefix that all keys of this range share; may be empty. */
+  ByteString enclosingPrefix() {
+    ByteString prefix = key;
+    // The range extends beyond a prefix if it contains the first key after that prefix.
+    while (!prefix.isEmpty() && contains(endOfPrefix(prefix))) {
+      prefix = prefix.substring(0, prefix.size() - 1);
+    }
+    return prefix;
+  }
+
   /** The first key after all those with this prefix. */
   private static ByteString endOfPrefix(ByteString prefix) {
     for (int last = prefix.size() - 1; last >= 0; last--) {

@@ -53,10 +53,17 @@ public record Pasted(Path directory, Map<String, String> environment, String fla
     return new Pasted(directory, rest, flags.toString());
   }
 
+  /** Supplies the password for which a command with {@code --user=NAME} would prompt. */
+  public Pasted withPassword(String password) {
+    var more = new HashMap<>(environment);
+    more.put("ETCDCTL_PASSWORD", password);
+    return new Pasted(directory, more, flags);
+  }
+
   /** The last command of this name that the text offers: in backticks, or at the end of a line. */
   public static String offered(String text, String name) {
     var found =
-        Pattern.compile("(?m)(?:`|: |^ +)(keelson " + name + "\\b[^`\n]*)")
+        Pattern.compile("(?m)(?:`|: |, run |^ +)(keelson " + name + "\\b[^`\n]*)")
             .matcher(text)
             .results()
             .toList();
