@@ -136,7 +136,7 @@ final class Dialogue {
 
   private int finish(String status) {
     if (plan.keys().count(Action.CONFLICT) > 0) {
-      followUps.afterConflict(goal).forEach(this::say);
+      followUps.afterConflict(goal, plan).forEach(this::say);
     }
     printJson(status, Optional.empty());
     terminal.out().flush();

@@ -16,7 +16,7 @@ interface FollowUps {
   }
 
   /** Lines of advice for a plan that skips keys because of newer changes. */
-  default List<String> afterConflict(Goal goal) {
+  default List<String> afterConflict(Goal goal, Plan plan) {
     return List.of();
   }
 }

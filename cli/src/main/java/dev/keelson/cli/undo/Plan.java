@@ -13,6 +13,7 @@ final class Plan implements AutoCloseable {
   private long unchanged;
   private long absentKeys;
   private boolean writesLeases;
+  private boolean hasLeasedConflict;
 
   /**
    * An empty plan.
@@ -40,6 +41,7 @@ final class Plan implements AutoCloseable {
       writeBytes += Batch.bytes(step);
       writesLeases |= step.lease() != 0 || step.found().kv().getLease() != 0;
     }
+    hasLeasedConflict |= step.action() == Action.CONFLICT && step.found().kv().getLease() != 0;
   }
 
   void addUnchanged() {
@@ -79,6 +81,11 @@ final class Plan implements AutoCloseable {
   /** Whether a written key has a lease, before or afterwards. */
   boolean writesLeases() {
     return writesLeases;
+  }
+
+  /** Whether a key that is skipped because of a newer change has a lease. */
+  boolean hasLeasedConflict() {
+    return hasLeasedConflict;
   }
 
   KeyList keys() {

@@ -221,13 +221,13 @@ final class Request implements FollowUps {
   }
 
   @Override
-  public List<String> afterConflict(Goal goal) {
+  public List<String> afterConflict(Goal goal, Plan plan) {
     if (!(goal instanceof Goal.Revert)) {
       return List.of();
     }
     // The key may not have existed before the revision.
     var flags = new ArrayList<>(List.of("--to=" + goal.base(), "--prune"));
-    if (goal.includeLeased()) {
+    if (goal.includeLeased() || plan.hasLeasedConflict()) {
       flags.add(INCLUDE_LEASED);
     }
     return List.of(

@@ -114,6 +114,23 @@ class UndoCommandTest {
   }
 
   @Test
+  void offeredCommandsChangeKeysOfALiveLease() {
+    long lease = store.grant();
+    store.write(List.of(TestStore.putOf("/leased/a", "old", lease)));
+    long revision = store.write(List.of(TestStore.putOf("/leased/a", "bad", lease)));
+    store.write(List.of(TestStore.putOf("/leased/a", "newer", lease)));
+    var shell = store.shell();
+    String conflict = shell.type("undo " + revision + " --yes");
+
+    String overwrite = Pasted.offered(conflict, "undo").replace("KEY", "/leased/a");
+    String plan = shell.succeed(overwrite + " --dry-run");
+    String done = shell.succeed(Pasted.offered(plan, "undo") + " --yes");
+    assertThat(store.values("/leased/")).containsValue("old");
+    shell.succeed(Pasted.offered(done, "undo") + " --yes");
+    assertThat(store.values("/leased/")).containsValue("newer");
+  }
+
+  @Test
   void offeredCommandsApplyAndRevertAPlanWithAnAwkwardPattern() {
     long to = store.put("-it's\n/a", "old");
     store.put("-it's\n/a", "new");
