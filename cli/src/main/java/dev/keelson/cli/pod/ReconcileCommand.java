@@ -39,7 +39,7 @@ public final class ReconcileCommand implements CtlCommand {
 
   private static final String NO_PASSWORD =
       "authentication is enabled, but the values have no root password. Keep the auth.rbac values,"
-          + " or run `keelson auth disable` first";
+          + " or run `keelson auth disable --user=root` first";
   private static final Map<String, String> EXPLANATIONS =
       Map.of(
           EtcdError.USER_EMPTY.message(),

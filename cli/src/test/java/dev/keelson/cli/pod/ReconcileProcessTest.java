@@ -3,6 +3,7 @@ package dev.keelson.cli.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.cli.KeelsonProcess;
+import dev.keelson.cli.ctl.Pasted;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -39,12 +40,20 @@ class ReconcileProcessTest {
       set.awaitHealthy(one);
 
       set.usePassword("");
-      assertThat(set.hook("before", one, "0s", 1)).contains("Keep the auth.rbac values");
+      String refusal = set.hook("before", one, "0s", 1);
+      assertThat(refusal).contains("Keep the auth.rbac values");
 
       // This upgrade may be the one that corrects the Secret.
       set.usePassword("wrong");
       assertThat(set.hook("before", one, "0s", 0)).contains("Warning");
       assertThat(set.hook("after", one, "0s", 1)).contains("not the password of root");
+
+      Pasted.typing(
+              directory, Map.of("ETCDCTL_COMMAND_TIMEOUT", "1m", "ETCDCTL_DIAL_TIMEOUT", "1m"))
+          .withPassword(FakeStatefulSet.PASSWORD)
+          .follow(refusal, "auth disable");
+      set.usePassword("");
+      assertThat(set.keys()).isEmpty();
     }
   }
 }
