@@ -5,7 +5,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { promisify } from 'node:util';
 import { Tab } from '../support/browser.js';
-import { base64, Client, eventually, LAUNCHER, PASSWORD } from '../support/cluster.js';
+import { base64, Client, Cluster, eventually, LAUNCHER, PASSWORD } from '../support/cluster.js';
 
 async function run({ cluster }, tab, label, more = '', cwd = undefined) {
   const line = await tab.page.locator('.labelled, .empty, dialog', { hasText: label }).last().locator('.command code').textContent();
@@ -98,6 +98,41 @@ export const scenarios = {
 };
 
 export const extended = {
+  async 'the commands of an empty cluster and of a learner work'({ browser }) {
+    const world = { cluster: new Cluster() };
+    const noBackups = { 'backup-dir': '' };
+    let tab;
+    try {
+      const { directory, members } = await world.cluster.start(['first'], noBackups);
+      const client = new Client(members[0].url);
+      tab = await Tab.open(browser, client.url);
+
+      await tab.go('#access');
+      await run(world, tab, 'No users', '--interactive=false <<END\nsecret\nEND');
+      assert.deepEqual((await client.call('auth/user/list')).users, ['root']);
+
+      await tab.go('#leases');
+      await run(world, tab, 'No leases');
+      assert.equal((await client.call('lease/leases')).leases.length, 1);
+
+      await tab.go('#backups');
+      await run(world, tab, 'Continuous backups are off', '&& keelson snapshot verify backup.db', directory);
+      assert.ok((await readdir(directory)).includes('backup.db'));
+
+      const id = await world.cluster.addLearner('second', noBackups);
+      const voters = async () => (await client.call('cluster/member/list')).members.map((member) => !member.isLearner);
+      await tab.go(`#overview?member=${id}`);
+      // The leader refuses both changes until the new member has been in sync for a while.
+      await eventually(() => run(world, tab, 'Promote this learner'));
+      assert.deepEqual(await voters(), [true, true]);
+      await eventually(() => run(world, tab, 'Remove this member'));
+      assert.deepEqual(await voters(), [true]);
+    } finally {
+      await tab?.page.close();
+      await world.cluster.stop();
+    }
+  },
+
   async 'the newest backup is restored from any directory'(world) {
     const { tab } = world;
     const directory = await mkdtemp(`${tmpdir()}/keelson-restore-`);

@@ -114,22 +114,32 @@ export class Cluster {
   members = [];
   directory = mkdtempSync(join(tmpdir(), 'keelson-console-'));
 
-  async start() {
-    const ports = await freePorts(6);
-    this.members = ['m1', 'm2', 'm3'].map((name, index) => ({
-      name,
-      url: `http://127.0.0.1:${ports[index]}`,
-      peer: `http://127.0.0.1:${ports[index + 3]}`,
-    }));
+  async start(names = ['m1', 'm2', 'm3'], flags = {}) {
+    await this.#add(names);
     mkdirSync(join(MODULE, 'target/logs'), { recursive: true });
-    for (const member of this.members) this.#launch(member);
+    for (const member of this.members) this.#launch(member, flags);
     process.once('exit', () => this.#killAll());
     for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => this.stop().then(() => process.exit(1)));
     for (const { url } of this.members) await eventually(async () => (await fetch(`${url}/readyz`)).ok);
     return this;
   }
 
-  #launch(member) {
+  /** Adds and starts a learner, and returns its ID. */
+  async addLearner(name, flags) {
+    await this.#add([name]);
+    const learner = this.members.at(-1);
+    const { member } = await new Client(this.members[0].url).call('cluster/member/add', { peerURLs: [learner.peer], isLearner: true });
+    this.#launch(learner, { ...flags, 'initial-cluster-state': 'existing' });
+    await eventually(async () => (await fetch(`${learner.url}/health?serializable=true`)).ok);
+    return member.ID;
+  }
+
+  async #add(names) {
+    const urls = (await freePorts(2 * names.length)).map((port) => `http://127.0.0.1:${port}`);
+    this.members.push(...names.map((name) => ({ name, url: urls.pop(), peer: urls.pop() })));
+  }
+
+  #launch(member, overrides) {
     const flags = {
       name: member.name,
       'data-dir': member.name,
@@ -144,6 +154,7 @@ export class Cluster {
       'auth-token-ttl': 3600,
       // A busy machine must not cause elections.
       'election-timeout': 3000,
+      ...overrides,
     };
     const log = openSync(join(MODULE, `target/logs/${member.name}.log`), 'w');
     member.process = spawn(LAUNCHER, ['server', ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)], {
@@ -165,7 +176,7 @@ export class Cluster {
   }
 
   kill(member) {
-    member.process.kill('SIGKILL');
+    member.process?.kill('SIGKILL');
     return member.exited;
   }
 

@@ -2,6 +2,7 @@ package dev.keelson.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.FollowUp;
 import dev.keelson.member.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -131,6 +132,27 @@ class LauncherTest {
       assertThat(String.join(" ", keelson.lines()))
           .contains("-Dkeelson.root=" + tree.toRealPath(), "library.jar")
           .endsWith(end);
+    }
+  }
+
+  @Test
+  void sourceCheckoutOffersItsOwnLauncher() throws IOException, InterruptedException {
+    Path bin = Files.createDirectories(tree.resolve("cli/target/dist/bin"));
+    Files.copy(ROOT.resolve("cli/src/main/dist/bin/keelson"), bin.resolve("keelson"));
+    Files.createFile(bin.resolveSibling("complete"));
+    Files.writeString(bin.resolveSibling("class-path"), "library.jar\n");
+    var environment =
+        Map.of("KEELSON_JAVA_HOME", FakeJdk.create(scratch.resolve("jdk")).toString());
+
+    try (var keelson = KeelsonProcess.start(tree, environment, List.of("./keelson", "undo"))) {
+      assertThat(keelson.awaitExit()).as(keelson::logText).isZero();
+      assertThat(keelson.lines()).contains("-Dkeelson.command=./keelson");
+    }
+    System.setProperty("keelson.command", "./keelson");
+    try {
+      assertThat(FollowUp.NONE.in("Run `keelson log`")).isEqualTo("Run `./keelson log`");
+    } finally {
+      System.clearProperty("keelson.command");
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.cli.ctl.Alarms;
 import dev.keelson.cli.ctl.Pasted;
+import dev.keelson.cli.ctl.RunningCommand;
 import dev.keelson.cli.up.ConsoleTraining;
 import dev.keelson.member.testing.Etcdctl;
 import dev.keelson.member.testing.External;
@@ -17,6 +18,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -118,7 +120,32 @@ class UpProcessTest {
         assertThat(etcdctl.awaitExit()).as(etcdctl.logTail()).isZero();
         assertThat(etcdctl.lines()).contains("OK");
       }
+      assertConsoleReads(variables, Pasted.offered(String.join("\n", up.lines()), "ui"));
       stop(up);
+    }
+  }
+
+  /** {@link Pasted} cannot run a command that lasts until it is stopped. */
+  private void assertConsoleReads(String exports, String line)
+      throws IOException, InterruptedException {
+    var variables = new HashMap<>(Map.of("ETCDCTL_DIAL_TIMEOUT", "60s"));
+    Pasted.typing(scratch, Map.of())
+        .succeed(exports + "\nenv")
+        .lines()
+        .map(entry -> entry.split("=", 2))
+        .forEach(entry -> variables.put(entry[0], entry[1]));
+    var ui = RunningCommand.start(variables, line.substring("keelson ".length()).split(" "));
+    try (var http = HttpClient.newHttpClient()) {
+      ui.awaitText("Ctrl-C");
+      var page = URI.create(ui.said().replaceFirst("(?s).*Console: (\\S+).*", "$1"));
+      var range =
+          HttpRequest.newBuilder(page.resolve("/v3/kv/range"))
+              .header("Keelson-Ui-Token", page.getQuery().substring("token=".length()))
+              .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"Z3JlZXRpbmc=\"}"));
+      assertThat(http.send(range.build(), HttpResponse.BodyHandlers.ofString()).body())
+          .contains("\"value\":\"aGVsbG8=\"");
+    } finally {
+      var _ = ui.stop();
     }
   }
 

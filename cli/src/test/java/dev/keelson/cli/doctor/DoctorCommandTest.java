@@ -74,7 +74,17 @@ class DoctorCommandTest {
       assertThat(Pasted.typing(scratch, environment).follow(advice.advice(), "downgrade cancel"))
           .isEqualTo("Downgrade cancel success, cluster version 3.6\n");
       assertThat(Run.of("doctor", environment).said()).doesNotContain("downgrade");
+      followRefusalDuringADowngrade(Pasted.typing(scratch, environment));
     }
+  }
+
+  private static void followRefusalDuringADowngrade(Pasted shell) {
+    String quota = "quota set /a/ --keys=1";
+    DrillCluster.soon().until(() -> shell.type("downgrade enable 3.6").contains("success"));
+
+    shell.follow(shell.type(quota), "downgrade cancel");
+
+    DrillCluster.soon().untilAsserted(() -> shell.succeed("keelson " + quota + shell.flags()));
   }
 
   @ParameterizedTest

@@ -4,9 +4,13 @@ import static dev.keelson.cli.doctor.DrillCluster.soon;
 import static dev.keelson.cli.doctor.RunningClients.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.keelson.api.console.ClusterRequest;
 import dev.keelson.api.console.Verdict;
 import dev.keelson.api.inspect.InspectGrpc;
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.testing.Seeds;
@@ -18,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -28,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * An operator causes mishaps in a random order while clients run. Doctor and the console must
@@ -221,9 +227,7 @@ class RestoreOracleTest {
       var _ = cluster.moveAside(member);
       Files.move(folder.resolve("copy" + member), cluster.dataDir(member));
     }
-    IntStream.rangeClosed(1, 3).forEach(this::start);
-
-    var finding = awaitReport("cluster", " to " + clients.token() + " of timeline");
+    var finding = startOnOlderDisks();
     boolean accepts = random.nextBoolean();
     if (accepts) {
       cluster.run(finding.command("snapshot backup") + ROOT);
@@ -233,6 +237,25 @@ class RestoreOracleTest {
     var _ = cluster.awaitFinding(ROOT.strip(), "cluster", "saves its backups in timeline");
     soon().until(() -> cluster.doctor(ROOT.strip()).run().said().contains("older copy") != accepts);
     restore(finding.command("snapshot restore").replace(" LOCATION", ""), 3);
+  }
+
+  /** The server log offers the command that reports the finding. */
+  private DoctorReport.Entry startOnOlderDisks() {
+    var logger = (Logger) LoggerFactory.getLogger("dev.keelson.server.backup");
+    var log = new ListAppender<ILoggingEvent>();
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    logger.addAppender(log);
+    try {
+      IntStream.rangeClosed(1, 3).forEach(this::start);
+      var finding = awaitReport("cluster", " to " + clients.token() + " of timeline");
+      String doctor = Pasted.offered(log.list.toString(), "doctor") + ROOT;
+      var shell = new Pasted(folder, cluster.environment(), "");
+      soon().untilAsserted(() -> assertThat(shell.run(doctor).said()).contains(finding.text()));
+      return finding;
+    } finally {
+      logger.detachAppender(log);
+    }
   }
 
   private static void copy(Path from, Path to) throws IOException {

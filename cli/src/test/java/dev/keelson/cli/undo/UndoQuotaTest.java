@@ -2,6 +2,7 @@ package dev.keelson.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.Pasted;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.embedded.EmbeddedCluster;
 import java.nio.file.Path;
@@ -123,6 +124,27 @@ class UndoQuotaTest {
     assertRefused(undo, "would use 505 of 504 bytes");
     run("quota set /t/*/ --bytes=504 --warn-only", undo + " --dry-run");
     run("quota set /t/*/ --bytes=505", undo + " --yes");
+  }
+
+  @Test
+  void alarmAfterPlanningIsDisarmedAsOffered() {
+    fill("/t/", 2, 1);
+    String undo = "undo " + store.delete("/t/") + " --yes";
+    var tuning =
+        store.tuning(
+            1 << 20,
+            real ->
+                request -> {
+                  assertThat(store.run("put /full " + "v".repeat(1_100_000)).exitCode()).isOne();
+                  return real.send(request);
+                });
+    String said = store.undo(undo, tuning).said();
+    var shell = new Pasted(directory, store.environment(), "");
+
+    assertThat(shell.follow(said, "alarm disarm")).contains("NOSPACE");
+    shell.succeed(Pasted.offered(said, "undo") + " --yes");
+
+    assertThat(store.values("/t/")).hasSize(2);
   }
 
   @Test
