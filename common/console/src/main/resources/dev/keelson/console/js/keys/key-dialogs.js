@@ -33,7 +33,8 @@ async function readVersion(name, revision, reveal, signal) {
 }
 
 /** Whether only the decoded text of a value can be shown or read. @param {Api.Value} content */
-const needsDecoding = (content) => content.masked || objectKind(content) || ['cbor', 'compressed', 'encrypted'].includes(content.format);
+const needsDecoding = (content) =>
+  content.masked || objectKind(content) || ['cbor', 'compressed', 'encrypted'].includes(content.format ?? '');
 
 /** A version is restored with its own lease, as by `keelson undo`. @param {Bytes} name @param {string} revision @param {AbortSignal} signal */
 async function prepareRestore(name, revision, signal) {
