@@ -251,33 +251,36 @@ final class NewMemberPlanner {
               ? otherwise
               : facts.after(
                   new QueryPeers(callers, SECOND.multipliedBy(2), 1),
-                  responses ->
-                      planIfKnown(responses.values(), plan)
-                          .or(() -> refuseIfExpected(callers, responses.values()))
-                          .orElse(otherwise));
+                  responses -> {
+                    var own = responses.values().stream().filter(it -> expects(it, plan)).toList();
+                    if (own.isEmpty() && !responses.isEmpty()) {
+                      return otherwise; // the caller's cluster merely had this address before
+                    }
+                    return planIfKnown(own, plan)
+                        .orElseGet(() -> refuseToSplit(callers, !own.isEmpty()));
+                  });
         });
   }
 
-  /** Only a response can show that the caller's cluster merely had this address before. */
-  private Optional<StartupPlan> refuseIfExpected(
-      List<String> callers, Collection<MemberTable> responses) {
-    boolean isExpected =
-        responses.stream()
-            .flatMap(table -> table.members().stream())
-            .anyMatch(member -> member.name().equals(facts.name()));
-    if (!isExpected && !responses.isEmpty()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        WOULD_SPLIT_CLUSTER.because(
-            "this member has no data, but the member at %s expects it in an existing cluster%s, so"
-                + " there would be two separate clusters. If the volume of %s is not mounted, mount"
-                + " it. To rejoin, list all members in --initial-cluster and set"
-                + " --initial-cluster-state=existing. To start a new cluster, first stop the"
-                + " members of the existing one, or remove this member from it",
-            String.join(",", callers),
-            isExpected ? "" : " and does not respond to queries",
-            facts.directory().root()));
+  /** Neither a name nor an address identifies a member, because containers reuse both. */
+  private boolean expects(MemberTable table, Bootstrap plan) {
+    return table.clusterId() == plan.cluster().clusterId()
+        || table.members().stream()
+            .filter(member -> member.name().equals(facts.name()))
+            .flatMap(member -> member.peerUrls().stream())
+            .anyMatch(urls.own()::contains);
+  }
+
+  private StartupPlan refuseToSplit(List<String> callers, boolean isExpected) {
+    return WOULD_SPLIT_CLUSTER.because(
+        "this member has no data, but the member at %s expects it in an existing cluster%s, so"
+            + " there would be two separate clusters. If the volume of %s is not mounted, mount"
+            + " it. To rejoin, list all members in --initial-cluster and set"
+            + " --initial-cluster-state=existing. To start a new cluster, first stop the"
+            + " members of the existing one, or remove this member from it",
+        String.join(",", callers),
+        isExpected ? "" : " and does not respond to queries",
+        facts.directory().root());
   }
 
   private StartupPlan refuseForBackups(String location) {

@@ -100,6 +100,21 @@ class FounderStartTest {
     assertThat(plan("--initial-cluster-token=new")).isInstanceOf(Bootstrap.class);
   }
 
+  @ParameterizedTest
+  @CsvSource({"token", "another"})
+  void bootstrapsIfAMemberOfItsNameHasAnotherAddress(String token)
+      throws ConfigException, StartException {
+    var elsewhere = List.of("http://c:2380");
+    var first = ClusterBirth.tableOf(Map.of("a", elsewhere), token);
+    isCalledBy(
+        first
+            .with(first.members().getFirst().published("a", elsewhere))
+            .with(new Member(2, "b", List.of(PEER), List.of(PEER), false, 2))
+            .with(new Member(3, "stopped", List.of(OWN), List.of(OWN), false, 3)));
+
+    assertThat(plan()).isInstanceOf(Bootstrap.class);
+  }
+
   private void isCalledBy(MemberTable cluster) {
     caller = List.of(PEER);
     response = Optional.of(cluster);
