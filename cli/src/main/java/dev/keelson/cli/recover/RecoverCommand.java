@@ -332,7 +332,7 @@ public final class RecoverCommand implements LocalCommand {
           .forEach(export -> say("  " + export));
       for (var other : survivors.others()) {
         var add =
-            ShellCommand.of("keelson member add", other.nameOrId())
+            ShellCommand.of("keelson member add", other.isStarted() ? other.name() : "NAME")
                 .with("--auto-promote", "--peer-urls=" + String.join(",", other.peerUrls()));
         say("  " + FollowUp.NONE.command(add));
       }

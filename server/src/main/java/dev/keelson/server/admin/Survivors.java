@@ -111,7 +111,15 @@ public final class Survivors {
 
   /** Whether they can go on as they are, without giving up anybody. */
   public boolean areMajority() {
-    return canDecide(newest.latest().configuration(), this::isHere);
+    var configuration = newest.latest().configuration();
+    boolean emptyOnesVote = missing().isEmpty() || configuration.voters().size() % 2 == 0;
+    return canDecide(configuration, emptyOnesVote ? this::isHere : this::hasData);
+  }
+
+  /** An empty member may have lost its disk, and so withholds its vote (MB-id). */
+  private boolean hasData(long id) {
+    return all.stream()
+        .anyMatch(member -> member.id() == id && (member == newest || member.last().index() > 0));
   }
 
   /**
@@ -119,7 +127,7 @@ public final class Survivors {
    * decide alone.
    */
   public boolean mayLackWrites() {
-    return canDecide(newest.latest().configuration(), id -> !isHere(id));
+    return canDecide(newest.latest().configuration(), id -> !hasData(id));
   }
 
   public boolean isQuorum(List<Member> members) {

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import dev.keelson.server.Machine;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
+import dev.keelson.server.admin.StoppedMember;
+import dev.keelson.server.admin.Survivors;
+import dev.keelson.server.config.ConfigException;
+import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.replication.transport.MemberQuery;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,7 +74,7 @@ class LateMemberScenarioTest {
   }
 
   @Test
-  void addedMemberErasesNoWrite() throws StartException, IOException {
+  void addedMemberErasesNoWrite() throws StartException, IOException, ConfigException {
     try (var cluster = new TestCluster(directory, 2, "--strict-reconfig-check=false").startAll()) {
       soon().until(() -> cluster.client(0).put("before", "1") > 0);
       cluster.client(0).addMember(cluster.peerUrl(cluster.addPorts(0, 1)), false);
@@ -78,8 +83,26 @@ class LateMemberScenarioTest {
       cluster.start(1);
       cluster.start(2);
 
+      soon().until(() -> isWaitingFor(cluster.peerUrl(0)) || cluster.client(1).isLeader());
+      assertRecoveryIsOffered(cluster);
       assertWriteSurvives(cluster);
     }
+  }
+
+  private void assertRecoveryIsOffered(TestCluster cluster)
+      throws StartException, IOException, ConfigException {
+    cluster.stop(1);
+    cluster.stop(2);
+    var tools = Machine.own(ServerConfig.of("--data-dir=" + cluster.dataDir(1))).storage();
+    try (var lagging = StoppedMember.open(tools, cluster.dataDir(1), Optional.empty());
+        var empty = StoppedMember.open(tools, cluster.dataDir(2), Optional.empty())) {
+      var survivors = Survivors.of(List.of(lagging, empty));
+      assertThat(survivors.areMajority()).isFalse();
+      assertThat(survivors.mayLackWrites()).isTrue();
+    }
+    warnings.clear();
+    cluster.start(1);
+    cluster.start(2);
   }
 
   private void writeAndLoseDisk(TestCluster cluster) throws StartException, IOException {
