@@ -4,6 +4,7 @@ import dev.keelson.api.peer.Hello;
 import dev.keelson.api.peer.Refusal;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.replication.transport.DisconnectReason.Cause;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,9 @@ import org.slf4j.event.Level;
 /** The connections that peers have dialled, at most one a peer. Belongs to the event loop. */
 final class Acceptor {
   private static final Logger LOG = LoggerFactory.getLogger(NettyPeerTransport.class);
+
+  /** A refused peer dials again twice a second, possibly for days. */
+  private static final Duration REFUSAL_LOG_INTERVAL = Duration.ofSeconds(10);
 
   /** Far above any cluster; a flood of connections ends here. */
   private static final int MAX_CONNECTIONS = 256;
@@ -107,7 +111,7 @@ final class Acceptor {
     String reason = Handshake.nameOf(refusal.getReason());
     context
         .limiter()
-        .admit("refused " + reason)
+        .admit("refused " + reason, REFUSAL_LOG_INTERVAL)
         .ifPresent(
             suppressed ->
                 LOG.atLevel(isPartOfRejoin ? Level.INFO : Level.WARN)

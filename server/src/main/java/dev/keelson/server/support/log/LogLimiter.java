@@ -1,6 +1,7 @@
 package dev.keelson.server.support.log;
 
 import dev.keelson.machine.time.Clock;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.OptionalLong;
 
@@ -12,7 +13,7 @@ public final class LogLimiter {
   /** Far more than there are; past it the kind that was silent longest is forgotten (MEM-bound). */
   static final int MAX_KINDS = 64;
 
-  private static final long INTERVAL_NANOS = 1_000_000_000L;
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final Clock clock;
 
@@ -38,10 +39,15 @@ public final class LogLimiter {
    * @param kind never made of received text
    * @return how many lines of this kind were held back since the last one; empty if this one is
    */
-  public synchronized OptionalLong admit(String kind) {
+  public OptionalLong admit(String kind) {
+    return admit(kind, INTERVAL);
+  }
+
+  /** As {@link #admit(String)}, with another time between two lines. */
+  public synchronized OptionalLong admit(String kind, Duration interval) {
     long now = clock.nanoTime();
     var last = kinds.get(kind);
-    if (last != null && now - last.atNanos < INTERVAL_NANOS) {
+    if (last != null && now - last.atNanos < interval.toNanos()) {
       last.suppressed++;
       return OptionalLong.empty();
     }
