@@ -211,6 +211,9 @@ public final class EditCommand implements CtlCommand {
       var put =
           ShellCommand.of("keelson put", value.isEmpty() ? List.of(key, "") : List.of(key))
               .with(keyExists ? List.of("--ignore-lease") : List.of());
+      if (!keyExists && stored.getLease() != 0) {
+        session.terminal().say("The key was deleted. A new key has no lease, and does not expire.");
+      }
       session
           .terminal()
           .say(

@@ -74,8 +74,9 @@ public final class Failures {
           + " or split the request";
     }
     return isOutdatedToken(said)
-        ? ": the token has expired, or the user or its password was changed. Run the command again"
-            + " with the current password or a new token"
+        ? ": the token has expired or is not valid yet by the member's clock, or the user or its"
+              + " password was changed. Run the command again with the current password or a new"
+              + " token"
         : "";
   }
 

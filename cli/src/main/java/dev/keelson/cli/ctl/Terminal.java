@@ -6,6 +6,7 @@ import dev.keelson.cli.ctl.print.RawText;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -154,10 +155,33 @@ public final class Terminal implements AutoCloseable {
     return console()
         .map(console -> console.readPassword("%s", prompt))
         .map(String::new)
+        .or(() -> passwordFromTty(prompt))
         .orElseThrow(
             () ->
                 CtlException.badArgs(
                     "cannot prompt for a password without a terminal: use name:password"));
+  }
+
+  /** Java has no console if a command's input or output is redirected. */
+  private static Optional<String> passwordFromTty(String prompt) {
+    String script =
+        """
+        [ -t 2 ] && saved=$(stty -g) || exit 1
+        trap 'stty "$saved"; echo >&2' EXIT
+        trap 'exit 1' INT TERM
+        stty -echo && printf %s "$1" >&2 && IFS= read -r line && printf %s "$line"
+        """;
+    try {
+      Process shell =
+          new ProcessBuilder("sh", "-c", script, "sh", prompt)
+              .redirectInput(new File("/dev/tty"))
+              .redirectError(ProcessBuilder.Redirect.INHERIT)
+              .start();
+      String typed = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      return shell.onExit().join().exitValue() == 0 ? Optional.of(typed) : Optional.empty();
+    } catch (IOException e) {
+      return Optional.empty(); // no controlling terminal, or no shell
+    }
   }
 
   /** The terminal; empty if input or output is none. */

@@ -14,6 +14,7 @@ final class Plan implements AutoCloseable {
   private long absentKeys;
   private boolean writesLeases;
   private boolean hasLeasedConflict;
+  private boolean hasPatternConflict;
 
   /**
    * An empty plan.
@@ -41,7 +42,11 @@ final class Plan implements AutoCloseable {
       writeBytes += Batch.bytes(step);
       writesLeases |= step.lease() != 0 || step.found().kv().getLease() != 0;
     }
-    hasLeasedConflict |= step.action() == Action.CONFLICT && step.found().kv().getLease() != 0;
+    if (step.action() == Action.CONFLICT) {
+      hasLeasedConflict |= step.found().kv().getLease() != 0;
+      String key = step.key().toStringUtf8();
+      hasPatternConflict |= key.endsWith("/") || key.contains("*") || !step.key().isValidUtf8();
+    }
   }
 
   void addUnchanged() {
@@ -86,6 +91,11 @@ final class Plan implements AutoCloseable {
   /** Whether a key that is skipped because of a newer change has a lease. */
   boolean hasLeasedConflict() {
     return hasLeasedConflict;
+  }
+
+  /** Whether no pattern matches only such a key. */
+  boolean hasPatternConflict() {
+    return hasPatternConflict;
   }
 
   KeyList keys() {

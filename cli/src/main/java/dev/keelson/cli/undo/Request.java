@@ -233,7 +233,10 @@ final class Request implements FollowUps {
     return List.of(
         "To see a newer change: "
             + session.followUp().command(ShellCommand.of("keelson history KEY")),
-        "To overwrite it: " + command(List.of("KEY"), flags, List.of("backups", "identity")));
+        plan.hasPatternConflict()
+            ? "To overwrite it, use put or del. A pattern of undo cannot name only a key that ends"
+                  + " with /, contains * or is not UTF-8."
+            : "To overwrite it: " + command(List.of("KEY"), flags, List.of("backups", "identity")));
   }
 
   private String commonPrefix() {

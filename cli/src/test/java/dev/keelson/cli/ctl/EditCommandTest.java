@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.cli.Main;
 import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.Put;
@@ -196,15 +197,50 @@ class EditCommandTest {
           continue;
         }
         var expected = stored(key).getValue();
-        store(key, before, random.nextBoolean() ? lease.id() : 0);
+        boolean wasLeased = random.nextBoolean();
+        store(key, before, wasLeased ? lease.id() : 0);
 
         Run conflict = edit(key, exact, text, () -> store(key, theirs, theirLease));
         shell().follow(conflict.said(), "put");
 
         assertThat(stored(key).getValue()).as(conflict.said()).isEqualTo(expected);
         assertThat(stored(key).getLease()).as(conflict.said()).isEqualTo(theirLease);
+        assertThat(conflict.said().contains("has no lease"))
+            .as(conflict.said())
+            .isEqualTo(wasLeased && before.isPresent() && theirs.isEmpty());
         Files.delete(keptFile(conflict));
       }
+    }
+  }
+
+  /** The offered command has a redirect, and names the user without the password. */
+  @Test
+  void commandWithRedirectedInputPromptsForThePassword() throws Exception {
+    Path text = Files.writeString(directory.resolve("text"), "kept");
+    String put =
+        "\"$JAVA\" -XX:TieredStopAtLevel=1 %s put /prompted --user=root < \"$TEXT\""
+            .formatted(Main.class.getName());
+    var builder = new ProcessBuilder("script", "-qec", put, "/dev/null");
+    builder.environment().putAll(member.environment());
+    builder.environment().put("SHELL", "/bin/sh");
+    builder.environment().put("JAVA", System.getProperty("java.home") + "/bin/java");
+    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    builder.environment().put("TEXT", text.toString());
+    Process terminal = builder.start();
+    try (var screen = terminal.inputReader();
+        var keyboard = terminal.outputWriter()) {
+      var shown = new StringBuilder();
+      for (int c = 0; c >= 0 && shown.indexOf("Password: ") < 0; shown.append((char) c)) {
+        c = screen.read();
+      }
+      assertThat(shown).contains("Password: ");
+      keyboard.write("secret\n");
+      keyboard.flush();
+
+      assertThat(screen.lines()).contains("OK").noneMatch(line -> line.contains("secret"));
+      assertThat(value("/prompted")).isEqualTo("kept");
+    } finally {
+      terminal.destroy();
     }
   }
 

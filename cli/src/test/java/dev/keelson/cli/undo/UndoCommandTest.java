@@ -114,6 +114,18 @@ class UndoCommandTest {
   }
 
   @Test
+  void noCommandIsOfferedThatWouldReadASkippedKeyAsAPattern() {
+    for (String key : List.of("/pattern/", "/pattern/*")) {
+      long revision = store.write(List.of(TestStore.putOf(key, "1", 0)));
+      store.put(key, "newer");
+
+      assertThat(store.shell().type("undo " + revision + " --yes"))
+          .contains("use put or del")
+          .doesNotContain("--prune");
+    }
+  }
+
+  @Test
   void offeredCommandsChangeKeysOfALiveLease() {
     long lease = store.grant();
     store.write(List.of(TestStore.putOf("/leased/a", "old", lease)));
