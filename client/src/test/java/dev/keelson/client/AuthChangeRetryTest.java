@@ -115,6 +115,7 @@ class AuthChangeRetryTest {
   }
 
   /** The first changes of a watch, or its failure. */
+  @SuppressWarnings("try") // the resource is only held open
   private static Object watch(KeelsonClient client) {
     var first = new CompletableFuture<Object>();
     var listener =

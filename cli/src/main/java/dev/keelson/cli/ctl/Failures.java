@@ -75,8 +75,8 @@ public final class Failures {
     }
     return isOutdatedToken(said)
         ? ": the token has expired or is not valid yet by the member's clock, or the user or its"
-              + " password was changed. Run the command again with the current password or a new"
-              + " token"
+            + " password was changed. Run the command again with the current password or a new"
+            + " token"
         : "";
   }
 

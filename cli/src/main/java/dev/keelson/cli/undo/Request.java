@@ -235,7 +235,7 @@ final class Request implements FollowUps {
             + session.followUp().command(ShellCommand.of("keelson history KEY")),
         plan.hasPatternConflict()
             ? "To overwrite it, use put or del. A pattern of undo cannot name only a key that ends"
-                  + " with /, contains * or is not UTF-8."
+                + " with /, contains * or is not UTF-8."
             : "To overwrite it: " + command(List.of("KEY"), flags, List.of("backups", "identity")));
   }
 
