@@ -9,7 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 
 /** {@link PermissionsContract} on etcd. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdPermissionsTest extends PermissionsContract {
   @Override
   StoreUnderTest open() {
