@@ -28,6 +28,13 @@ const victim = 0
 
 func host(member int) string { return fmt.Sprintf("10.0.%d.2", member) }
 
+func forMembers(size int, text func(member int) string) (texts []string) {
+	for member := range size {
+		texts = append(texts, text(member))
+	}
+	return texts
+}
+
 func shell(script string, arguments ...string) string {
 	output, err := exec.Command("sh", append([]string{"-ec", script, "sh"}, arguments...)...).CombinedOutput()
 	if err != nil {
@@ -38,27 +45,27 @@ func shell(script string, arguments ...string) string {
 
 // createNetwork gives each member a namespace. The clients' namespace routes between the members,
 // so its forward chain sees only the packets of peers.
-func createNetwork() {
+func createNetwork(size int) {
 	shell(`mount -t tmpfs tmpfs /run
 		ip link set lo up
 		echo 1 >/proc/sys/net/ipv4/ip_forward
 		nft 'add table faults; add chain faults peers { type filter hook forward priority 0; }'
-		for n in 0 1 2; do
+		for n in $(seq 0 "$1"); do
 			ip netns add m$n
 			ip link add m$n up type veth peer name eth0 netns m$n
 			ip address add 10.0.$n.1/24 dev m$n
 			printf '%s\n' 'link set lo up' 'link set eth0 up' "address add 10.0.$n.2/24 dev eth0" \
-				"route add 10.0.0.0/22 via 10.0.$n.1" | nsenter --net=/run/netns/m$n ip -batch -
-		done`)
+				"route add 10.0.0.0/21 via 10.0.$n.1" | nsenter --net=/run/netns/m$n ip -batch -
+		done`, fmt.Sprint(size-1))
 }
 
-func createCertificates(directory string) {
+func createCertificates(directory string, size int) {
 	shell(`cd "$1"
 		create() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "$@"; }
 		create -subj /CN=ca -keyout ca.key -out ca.crt
 		create -subj /CN=member -keyout member.key -out member.crt -CA ca.crt -CAkey ca.key \
-			-addext basicConstraints=CA:FALSE -addext "subjectAltName=IP:$2,IP:$3,IP:$4"`,
-		directory, host(0), host(1), host(2))
+			-addext basicConstraints=CA:FALSE -addext "subjectAltName=IP:$2"`,
+		directory, strings.Join(forMembers(size, host), ",IP:"))
 }
 
 type process struct {
@@ -85,17 +92,18 @@ type cluster struct {
 	*options
 	store     int
 	home      string
-	members   [3]*process
-	admins    [3]*clientv3.Client
-	ids       [3]uint64
+	members   []*process
+	admins    []*clientv3.Client
+	ids       []uint64
 	cleanups  []func()
 	passwords bool
 }
 
 func startCluster(o *options, store int) *cluster {
-	c := &cluster{options: o, store: store, home: must(os.MkdirTemp(o.directory, storeNames[store]+"-"))}
+	c := &cluster{options: o, store: store, home: must(os.MkdirTemp(o.directory, storeNames[store]+"-")),
+		members: make([]*process, o.size), admins: make([]*clientv3.Client, o.size), ids: make([]uint64, o.size)}
 	c.cleanups = append(c.cleanups, func() {
-		shell(`cd "$1"; umount -cl "$1/m0" "$1/delay.data"; rm -rf m0 m1 m2 delay*`, c.home)
+		shell(`cd "$1"; umount -cl "$1/m0" "$1/delay.data"; rm -rf m? delay*`, c.home)
 	})
 	c.spawn("disk", exec.Command(must(os.Executable()), "disk", c.file("delay"), c.file("m0"),
 		"sh", "-c", `touch "$0"; exec sleep infinity`, c.file("mounted")))
@@ -141,7 +149,7 @@ func (c *cluster) url(member, port int) string {
 }
 
 func (c *cluster) endpoints() []string {
-	return []string{c.url(0, 2379), c.url(1, 2379), c.url(2, 2379)}
+	return forMembers(c.size, func(member int) string { return c.url(member, 2379) })
 }
 
 func (c *cluster) spawn(name string, command *exec.Cmd) *process {
@@ -168,6 +176,7 @@ func (c *cluster) spawn(name string, command *exec.Cmd) *process {
 // start passes only names, addresses and files, so that each store runs with its defaults.
 func (c *cluster) start(member int) {
 	name, client, peer := fmt.Sprint("m", member), c.url(member, 2379), c.url(member, 2380)
+	peers := forMembers(c.size, func(other int) string { return fmt.Sprintf("m%d=%s", other, c.url(other, 2380)) })
 	arguments := []string{"--net=/run/netns/" + name, must(exec.LookPath(c.programs[c.store]))}
 	if c.store == keelson {
 		arguments = append(arguments, "server")
@@ -175,7 +184,7 @@ func (c *cluster) start(member int) {
 	arguments = append(arguments, "--name="+name, "--data-dir="+c.file(name),
 		"--listen-client-urls="+client, "--advertise-client-urls="+client,
 		"--listen-peer-urls="+peer, "--initial-advertise-peer-urls="+peer,
-		fmt.Sprintf("--initial-cluster=m0=%s,m1=%s,m2=%s", c.url(0, 2380), c.url(1, 2380), c.url(2, 2380)))
+		"--initial-cluster="+strings.Join(peers, ","))
 	if c.tls {
 		pair := filepath.Join(c.directory, "member")
 		arguments = append(arguments, "--cert-file="+pair+".crt", "--key-file="+pair+".key",
@@ -283,7 +292,7 @@ func (c *cluster) moveLeader(to int) error {
 		if err != nil || status.Leader == c.ids[to] {
 			return err
 		}
-		if leader := slices.Index(c.ids[:], status.Leader); leader >= 0 {
+		if leader := slices.Index(c.ids, status.Leader); leader >= 0 {
 			_, err = c.admins[leader].MoveLeader(ctx, c.ids[to])
 		}
 		return errors.Join(fmt.Errorf("m%d did not become the leader", to), err)

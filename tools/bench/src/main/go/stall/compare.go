@@ -29,6 +29,7 @@ type options struct {
 	programs                          [2]string
 	clients, python, tonic, directory string
 	totals                            string
+	size                              int // number of members
 	tls                               bool
 	long, interval, warmup, timeout   time.Duration
 }
@@ -43,6 +44,7 @@ func compare(arguments []string) int {
 	flags.StringVar(&o.python, "python", "/usr/bin/python3", "path of a Python with grpcio")
 	flags.StringVar(&o.tonic, "tonic", "tonic-client", "path of the tonic client")
 	flags.StringVar(&o.directory, "dir", os.TempDir(), "parent of the directory for data and server logs")
+	flags.IntVar(&o.size, "members", 3, "number of members, 3 or 5")
 	flags.BoolVar(&o.tls, "tls", false, "use TLS for clients and peers")
 	flags.DurationVar(&o.long, "long", 12*time.Second, "duration of long stalls, pauses and partitions")
 	flags.DurationVar(&o.interval, "interval", 50*time.Millisecond, "mean time between the calls of a row")
@@ -61,6 +63,8 @@ func compare(arguments []string) int {
 	switch {
 	case flags.NArg() > 0:
 		log.Fatalf("unexpected argument %q", flags.Arg(0))
+	case o.size != 3 && o.size != 5:
+		log.Fatal("--members must be 3 or 5")
 	case len(first) == 0:
 		log.Fatal("--faults matches no fault; --list shows their names")
 	case *rounds < 1 || o.interval <= 0 || o.programs == [2]string{}:
@@ -76,9 +80,9 @@ func compare(arguments []string) int {
 
 	o.directory = must(filepath.Abs(must(os.MkdirTemp(o.directory, "faults-"))))
 	log.Printf("server logs and errors.txt are in %s", o.directory)
-	createNetwork()
+	createNetwork(o.size)
 	if o.tls {
-		createCertificates(o.directory)
+		createCertificates(o.directory, o.size)
 	}
 	results := newReport(must(os.Create(filepath.Join(o.directory, "errors.txt"))))
 	for round := range *rounds {

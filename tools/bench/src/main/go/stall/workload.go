@@ -274,7 +274,7 @@ func (w *workload) startCalls(f fault) (stop func()) {
 // awaitService waits until each probe has succeeded several times in a row. Before a fault,
 // calls must also reach the victim, because the fault could not affect them otherwise.
 func (w *workload) awaitService(byVictim bool) error {
-	const successes = 6
+	successes := 2 * w.size
 	start := time.Now()
 	for _, p := range w.probes {
 		err := w.retry(func(context.Context) error {
