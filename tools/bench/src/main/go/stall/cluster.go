@@ -22,7 +22,7 @@ import (
 	"google.golang.org/grpc/backoff"
 )
 
-// Faults always hit this member, and leadership is moved to give it the required role.
+// Single faults always hit this member, and leadership is moved to give it the required role.
 // A client with one endpoint can therefore stay connected for a whole schedule.
 const victim = 0
 
@@ -99,15 +99,16 @@ type cluster struct {
 	passwords bool
 }
 
-func startCluster(o *options, store int) *cluster {
+// Only the victim has a FUSE disk unless allDisks is set, because such a disk slows its member.
+func startCluster(o *options, store int, allDisks bool) *cluster {
 	c := &cluster{options: o, store: store, home: must(os.MkdirTemp(o.directory, storeNames[store]+"-")),
 		members: make([]*process, o.size), admins: make([]*clientv3.Client, o.size), ids: make([]uint64, o.size)}
-	c.cleanups = append(c.cleanups, func() {
-		shell(`cd "$1"; umount -cl "$1/m0" "$1/delay.data"; rm -rf m? delay*`, c.home)
-	})
-	c.spawn("disk", exec.Command(must(os.Executable()), "disk", c.file("delay"), c.file("m0"),
-		"sh", "-c", `touch "$0"; exec sleep infinity`, c.file("mounted")))
-	check("mount the disk", c.retry(func(context.Context) error { return os.Remove(c.file("mounted")) }))
+	c.cleanups = append(c.cleanups, func() { shell(`cd "$1"; rm -rf m? delay*`, c.home) })
+	for member := range c.members {
+		if member == victim || allDisks {
+			c.mountDisk(member)
+		}
+	}
 	for member := range c.members {
 		c.start(member)
 	}
@@ -125,6 +126,13 @@ func startCluster(o *options, store int) *cluster {
 	return c
 }
 
+func (c *cluster) mountDisk(member int) {
+	c.cleanups = append(c.cleanups, func() { shell(`umount -cl "$1" "$2.data"`, c.dataDirectory(member), c.control(member)) })
+	c.spawn("disk", exec.Command(must(os.Executable()), "disk", c.control(member), c.dataDirectory(member),
+		"sh", "-c", `touch "$0"; exec sleep infinity`, c.file("mounted")))
+	check("mount the disk", c.retry(func(context.Context) error { return os.Remove(c.file("mounted")) }))
+}
+
 func (c *cluster) close() {
 	for i := len(c.cleanups) - 1; i >= 0; i-- {
 		c.cleanups[i]()
@@ -132,6 +140,11 @@ func (c *cluster) close() {
 }
 
 func (c *cluster) file(name string) string { return filepath.Join(c.home, name) }
+
+func (c *cluster) dataDirectory(member int) string { return c.file(fmt.Sprint("m", member)) }
+
+// control returns the control file of a member's FUSE disk.
+func (c *cluster) control(member int) string { return c.file(fmt.Sprint("delay", member)) }
 
 // caFile is empty without TLS.
 func (c *cluster) caFile() string {
@@ -181,7 +194,7 @@ func (c *cluster) start(member int) {
 	if c.store == keelson {
 		arguments = append(arguments, "server")
 	}
-	arguments = append(arguments, "--name="+name, "--data-dir="+c.file(name),
+	arguments = append(arguments, "--name="+name, "--data-dir="+c.dataDirectory(member),
 		"--listen-client-urls="+client, "--advertise-client-urls="+client,
 		"--listen-peer-urls="+peer, "--initial-advertise-peer-urls="+peer,
 		"--initial-cluster="+strings.Join(peers, ","))

@@ -50,7 +50,7 @@ func compare(arguments []string) int {
 	flags.DurationVar(&o.interval, "interval", 50*time.Millisecond, "mean time between the calls of a row")
 	flags.DurationVar(&o.warmup, "warmup", 10*time.Second, "duration of the load before the first fault")
 	flags.DurationVar(&o.timeout, "timeout", 90*time.Second, "time limit for each step of setup and recovery")
-	pattern := flags.String("faults", "", "regular expression that selects faults (default all)")
+	pattern := flags.String("faults", "", "regular expression that selects faults, and pairs only if it contains \"pair\" (default all single faults)")
 	sample := flags.Bool("sample", false, "run only one disk fault, one network fault and one process fault")
 	seed := flags.Uint64("seed", 1, "seed of the first round")
 	rounds := flags.Int("rounds", 3, "number of rounds")
@@ -59,7 +59,7 @@ func compare(arguments []string) int {
 	check("parse the flags", flags.Parse(arguments))
 	selection, err := regexp.Compile(*pattern)
 	check("parse --faults", err)
-	first := schedule(*seed, selection, *sample)
+	first := schedule(*seed, selection, *sample, o.size)
 	switch {
 	case flags.NArg() > 0:
 		log.Fatalf("unexpected argument %q", flags.Arg(0))
@@ -87,7 +87,7 @@ func compare(arguments []string) int {
 	results := newReport(must(os.Create(filepath.Join(o.directory, "errors.txt"))))
 	for round := range *rounds {
 		for _, store := range []int{round % 2, 1 - round%2} {
-			faults := schedule(*seed+uint64(round), selection, *sample)
+			faults := schedule(*seed+uint64(round), selection, *sample, o.size)
 			for len(faults) > 0 && o.programs[store] != "" {
 				faults = runSchedule(&o, store, faults, results)
 			}
@@ -116,12 +116,15 @@ func isolate() int {
 	return child.ProcessState.ExitCode()
 }
 
-// runSchedule uses one cluster until it needs an operator, and returns the remaining faults.
+// runSchedule uses one cluster until it needs an operator or the pairs begin, and returns the remaining faults.
 func runSchedule(o *options, store int, faults []fault, results *report) []fault {
-	c := startCluster(o, store)
+	c := startCluster(o, store, faults[0].isPair())
 	defer c.close()
 	w := newWorkload(c, strings.Split(o.clients, ","))
 	for i, f := range faults {
+		if f.isPair() != faults[0].isPair() {
+			return faults[i:]
+		}
 		began := time.Now()
 		result := runFault(c, w, f, i == 0)
 		log.Printf("%s: %s at %s, %.0f s with setup and recovery", storeNames[store], f.name,
@@ -140,19 +143,19 @@ func runSchedule(o *options, store int, faults []fault, results *report) []fault
 type outcome struct {
 	probes       []*probe
 	began, ended time.Time
-	invalid      error // why the fault did not take place
-	operator     error // why the members or clients did not recover
+	headStart    time.Duration // of the first fault of a pair
+	invalid      error         // why the fault did not take place
+	operator     error         // why the members or clients did not recover
 }
 
 func runFault(c *cluster, w *workload, f fault, warmUp bool) (result outcome) {
 	ctx, closeStreams := context.WithCancel(background)
 	defer closeStreams()
 	result.began = time.Now()
-	leader := f.peer
-	if f.onLeader {
-		leader = victim
+	if f.isPair() {
+		result.headStart = headStart
 	}
-	if result.invalid = errors.Join(c.moveLeader(leader), w.prepare(ctx, f)); result.invalid != nil {
+	if result.invalid = errors.Join(c.moveLeader(f.leader()), w.prepare(ctx, f)); result.invalid != nil {
 		return result
 	}
 	stopCalls := w.startCalls(f)
@@ -160,7 +163,7 @@ func runFault(c *cluster, w *workload, f fault, warmUp bool) (result outcome) {
 		time.Sleep(c.warmup)
 	}
 	// An election can take place at any time on a busy machine, so the leader is checked again.
-	if result.invalid = errors.Join(w.awaitService(true), c.moveLeader(leader)); result.invalid != nil {
+	if result.invalid = errors.Join(w.awaitService(true), c.moveLeader(f.leader())); result.invalid != nil {
 		stopCalls()
 		return result
 	}

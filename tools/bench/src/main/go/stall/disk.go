@@ -21,6 +21,10 @@ const (
 	// Writes to a file within this time after a delayed one share its delay. Otherwise etcd, which
 	// writes each page with its own system call, would wait far longer than on a real slow disk.
 	burst = 20 * time.Millisecond
+
+	// While a file with this suffix exists next to the control file, statfs reports these sizes.
+	lowSuffix                   = ".low"
+	lowFreeBytes, lowTotalBytes = 900 << 20, 100 << 30
 )
 
 // slowDisk delays the requests that change files or directories. Reads are never delayed.
@@ -156,6 +160,15 @@ func (d *slowDisk) Rename(c cancel, in *fuse.RenameIn, from, to string) fuse.Sta
 func (d *slowDisk) Unlink(c cancel, in *fuse.InHeader, name string) fuse.Status {
 	d.wait("metadata", in.NodeId)
 	return d.RawFileSystem.Unlink(c, in, name)
+}
+
+func (d *slowDisk) StatFs(c cancel, in *fuse.InHeader, out *fuse.StatfsOut) fuse.Status {
+	status := d.RawFileSystem.StatFs(c, in, out)
+	if _, err := os.Stat(d.control + lowSuffix); err == nil && status.Ok() {
+		block := uint64(out.Frsize)
+		out.Blocks, out.Bfree, out.Bavail = lowTotalBytes/block, lowFreeBytes/block, lowFreeBytes/block
+	}
+	return status
 }
 
 // Flush is declined, so that closing a file does not wait for another thread's write.

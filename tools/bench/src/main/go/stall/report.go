@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Calls that start later than this into a fault are also counted separately.
+// Calls that start later than this into a fault, or into the second fault of a pair, are also counted separately.
 const grace = 5 * time.Second
 
 const neededOperator = "needed an operator"
@@ -133,7 +133,7 @@ func measure(p *probe, result outcome) (figures, map[string][]time.Duration) {
 		} else if p.call != nil {
 			f[calls]++
 			f[failed] += count[o.err != nil]
-			f[failedLate] += count[o.err != nil && start > grace]
+			f[failedLate] += count[o.err != nil && start > result.headStart+grace]
 			raise(slowest, o.ended.Sub(o.began))
 		}
 	}

@@ -82,3 +82,11 @@ func TestVerdicts(t *testing.T) {
 		}
 	}
 }
+
+func TestLateFailuresCountFromTheSecondFault(t *testing.T) {
+	result := tenSeconds(1, 7, 8, 9)
+	result.headStart = 3 * time.Second
+	if got, _ := measure(result.probes[0], result); got[failed] != 4 || got[failedLate] != 1 {
+		t.Errorf("got %v", got)
+	}
+}

@@ -256,8 +256,9 @@ func (w *workload) startCalls(f fault) (stop func()) {
 		random := rand.New(rand.NewPCG(f.seed, uint64(i)))
 		calls.Go(func() {
 			for ; p.call != nil && !stopped.Load(); time.Sleep(around(w.interval, random)) {
-				if f.restarts {
+				if f.restarts && !f.isPair() {
 					// Each waiting call would log in again, and the password checks could saturate the machine.
+					// In a pair, however, one call to a hung WAL would silence the whole row.
 					p.callOnce()
 				} else {
 					calls.Go(p.callOnce)
