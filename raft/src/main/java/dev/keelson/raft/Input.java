@@ -46,11 +46,16 @@ public sealed interface Input {
   }
 
   /**
-   * This member was paused, or its disk hung, for longer than an election takes. Another leader may
-   * exist by now, and this member could not lead well (TM-pause: believe nothing from before). A
+   * This member cannot lead well, or was paused for so long that another may lead (TM-pause). A
    * leader steps down at once and lets another voter stand; its reads fail.
    */
   record StepDown() implements Input {}
+
+  /**
+   * The voters that a leader chooses first whenever it picks its successor. Their replication
+   * progress decides among them, and among the others if none of them can take over.
+   */
+  record PreferSuccessors(List<Long> voters) implements Input {}
 
   /**
    * This member stops soon. It still votes and appends, but does not become leader again. A leader

@@ -43,6 +43,7 @@ final class Leader implements RoleBehaviour {
   private int ticksSinceHeartbeat;
   private int ticksSinceQuorumCheck;
   private boolean committedInTerm;
+  private List<Long> preferred = List.of();
 
   Leader(MemberState member, RoleTransitions transitions) {
     this.member = member;
@@ -294,16 +295,22 @@ final class Leader implements RoleBehaviour {
     transitions.follow(member.term());
   }
 
+  @Override
+  public void preferSuccessors(List<Long> voters) {
+    preferred = voters;
+  }
+
   /**
-   * The best voter that is not stopping. Members that answer come first, then those that accept
-   * appends without probing.
+   * The best voter that is not stopping. Preferred members come first, then those that respond,
+   * then those that accept appends without probing.
    */
   private Optional<Progress> successor(Comparator<Progress> best) {
     var configuration = member.membership.current();
     return table.peers().stream()
         .filter(peer -> configuration.isVoter(peer.id()) && !peer.isStopping())
         .max(
-            Comparator.comparing(Progress::isRecentlyActive)
+            Comparator.comparing((Progress peer) -> preferred.contains(peer.id()))
+                .thenComparing(Progress::isRecentlyActive)
                 .thenComparing(peer -> peer.state() == ProgressState.REPLICATE)
                 .thenComparing(best));
   }
@@ -452,6 +459,7 @@ final class Leader implements RoleBehaviour {
   @Override
   public void peerUnreachable(long peer) {
     table.find(peer).ifPresent(replicator::connectionLost);
+    preferred = preferred.stream().filter(voter -> voter != peer).toList();
     if (transfer.isTo(peer) && transfer.isToAnyVoter()) {
       chooseAnother();
     }

@@ -56,6 +56,7 @@ public final class RaftCore {
       case Input.ReadRequest(var readId) -> transitions.role().read(readId);
       case Input.TransferLeadership(var target) -> transitions.role().transferLeadership(target);
       case Input.StepDown() -> transitions.role().stepDown();
+      case Input.PreferSuccessors(var voters) -> transitions.role().preferSuccessors(voters);
       case Input.PrepareToStop() -> transitions.prepareToStop();
       case Input.PeerConnected(var peer) -> transitions.role().peerConnected(peer);
       case Input.PeerUnreachable(var peer) -> transitions.role().peerUnreachable(peer);

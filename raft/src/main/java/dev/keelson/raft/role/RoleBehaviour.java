@@ -55,6 +55,8 @@ sealed interface RoleBehaviour permits NonLeader, Leader {
 
   default void stepDown() {}
 
+  default void preferSuccessors(List<Long> voters) {}
+
   default void peerConnected(long peer) {}
 
   default void peerUnreachable(long peer) {}

@@ -258,6 +258,29 @@ class TransferTest {
   }
 
   @Test
+  @Tag("DK-policy")
+  void preferredVoterSucceedsTheLeader() {
+    leader.step(new Input.PreferSuccessors(List.of(3L)));
+    leader.takeSent();
+
+    leader.step(new Input.StepDown());
+
+    assertThat(leader.takeSent()).containsExactly(new Message.TimeoutNow(1, 3, 1));
+  }
+
+  @Test
+  @Tag("DK-policy")
+  void unreachableVoterIsNoLongerPreferred() {
+    leader.step(new Input.PreferSuccessors(List.of(3L)));
+    leader.step(new Input.PeerUnreachable(3));
+    leader.takeSent();
+
+    leader.step(new Input.StepDown());
+
+    assertThat(leader.takeSent()).containsExactly(TIMEOUT_NOW);
+  }
+
+  @Test
   @Tag("TM-pause")
   void aFollowerThatWasAwayGoesOnFollowing() {
     var follower = ScriptedMember.of(3);
