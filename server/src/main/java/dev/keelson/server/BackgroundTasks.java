@@ -1,7 +1,6 @@
 package dev.keelson.server;
 
 import dev.keelson.server.backup.Backups;
-import dev.keelson.server.bootstrap.CorruptionWatch;
 import dev.keelson.server.bootstrap.MemberStorage;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.maintenance.compaction.AutoCompactor;
@@ -40,7 +39,6 @@ final class BackgroundTasks {
       MemberEnvironment environment,
       MemberStorage storage,
       WritePath writePath,
-      CorruptionWatch corruption,
       CloseStack closeStack)
       throws StartException {
     this.config = config;
@@ -52,13 +50,17 @@ final class BackgroundTasks {
     this.closeStack = closeStack;
     this.reclaimer =
         new SpaceReclaimer(
-            store, machine.space(), writePath::trimWal, corruption::isCorrupt, machine.clock());
+            store,
+            machine.space(),
+            writePath::trimWal,
+            writePath.inbox.memberHealth()::isCorrupt,
+            machine.clock());
     this.usage =
         new SpaceScan(
             store,
             writePath.space::reportedBytes,
             machine.clock(),
-            cause -> corruption.memberFailed(SpaceScan.WORKER, cause));
+            environment.failureOf(SpaceScan.WORKER));
     var pace = config.resources().scrub();
     this.scrub =
         new Scrub(
@@ -67,9 +69,9 @@ final class BackgroundTasks {
             new Scrub.Pace(pace.intervalNanos(), pace.bytesPerSecond()),
             machine.clock(),
             machine.random(),
-            cause -> corruption.memberFailed(SCRUB, cause),
+            environment.failureOf(SCRUB),
             environment.worker(SCRUB));
-    this.backups = MemberBackups.open(config, environment, storage, writePath.writes, corruption);
+    this.backups = MemberBackups.open(config, environment, storage, writePath.writes);
   }
 
   void start(ClusterVersionUpdater.Support support) {

@@ -10,7 +10,6 @@ import dev.keelson.server.backup.RestoreTrial;
 import dev.keelson.server.bootstrap.MemberStorage;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.replication.TimestampingReplica;
-import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.LiveStore;
@@ -33,8 +32,7 @@ final class MemberBackups {
       ServerConfig config,
       MemberEnvironment environment,
       MemberStorage storage,
-      TimestampingReplica replica,
-      MemberFailure readFailure)
+      TimestampingReplica replica)
       throws StartException {
     var rule = config.resources().backup();
     if (rule.isEmpty()) {
@@ -60,13 +58,7 @@ final class MemberBackups {
       var trial = new RestoreTrial(place, machine.disk(), config.identity().dataDir());
       var worker = machine.workers().abandonable(WORKER, CLOSE_TIMEOUT);
       var backups =
-          new Backups(
-              rule.get(),
-              place,
-              source,
-              trial,
-              cause -> readFailure.memberFailed(WORKER, cause),
-              worker);
+          new Backups(rule.get(), place, source, trial, environment.failureOf(WORKER), worker);
       store.removeIf(backups::letsGo);
       return Optional.of(backups);
     } catch (IOException e) {

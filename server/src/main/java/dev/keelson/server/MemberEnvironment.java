@@ -27,11 +27,15 @@ public record MemberEnvironment(
     return machine.startupContext(lookup, events);
   }
 
+  MemberEnvironment with(MemberEvents other) {
+    return new MemberEnvironment(machine, consensus, lookup, network, other);
+  }
+
   Worker worker(String name) {
     return machine.workers().worker(name);
   }
 
-  /** Stops the member when the worker of this name fails. */
+  /** Reports the failure of the worker with this name. */
   Consumer<Throwable> failureOf(String worker) {
     return cause -> events.memberFailed(worker, cause);
   }

@@ -66,7 +66,7 @@ record MemberMonitoring(
             watchdog::stalls,
             tasks.scrub,
             tasks.reclaimer.rewrites(),
-            runtime.membership().corruption(),
+            runtime.corruption(),
             tasks.usage,
             tasks.backups,
             audit,
@@ -78,7 +78,8 @@ record MemberMonitoring(
                 + machine.tuning().store().offHeapBytes());
     var metrics = new MemberMetrics(sources);
     closeStack.add(metrics);
-    Supplier<Optional<NotReadyReason>> notReady = () -> watchdog.reason().or(runtime::waitsFor);
+    runtime.replica().memberHealth().watchThreads(watchdog::reason);
+    Supplier<Optional<NotReadyReason>> notReady = runtime.replica().memberHealth()::notReady;
     var overview = overview(sources, metrics, notReady);
     closeStack.add(overview);
     overview.start();

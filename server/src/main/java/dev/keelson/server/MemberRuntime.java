@@ -10,6 +10,7 @@ import dev.keelson.server.api.service.LiveStoreInsight;
 import dev.keelson.server.api.service.Monitoring;
 import dev.keelson.server.api.service.Reconfiguration;
 import dev.keelson.server.api.service.ServiceDependencies;
+import dev.keelson.server.bootstrap.CorruptionWatch;
 import dev.keelson.server.bootstrap.JoinProgress;
 import dev.keelson.server.bootstrap.MemberPublisher;
 import dev.keelson.server.bootstrap.MemberStorage;
@@ -23,6 +24,8 @@ import dev.keelson.server.cluster.version.Features;
 import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.datadir.PeerIncarnations;
+import dev.keelson.server.health.Condition;
+import dev.keelson.server.health.MemberHealth;
 import dev.keelson.server.lease.LeaseLoop;
 import dev.keelson.server.maintenance.space.SpaceGuard;
 import dev.keelson.server.observability.metrics.MetricSources;
@@ -52,6 +55,8 @@ public final class MemberRuntime implements AutoCloseable {
   private final MemberEnvironment environment;
   private final CloseStack closeStack;
   private final MemberStorage storage;
+  private final MemberHealth health = new MemberHealth();
+  private final CorruptionWatch corruption;
   private final AuthDependencies auth;
   private final MemberTransport transport;
   private final PeerSurvey survey;
@@ -60,13 +65,11 @@ public final class MemberRuntime implements AutoCloseable {
   private final BackgroundTasks tasks;
 
   private MemberRuntime(
-      ServerConfig config,
-      MemberEnvironment environment,
-      MemberStorage storage,
-      CloseStack closeStack)
+      ServerConfig config, MemberEnvironment outside, MemberStorage storage, CloseStack closeStack)
       throws StartException, IOException {
     this.config = config;
-    this.environment = environment;
+    this.corruption = new CorruptionWatch(outside.startup(), storage, health);
+    this.environment = outside.with(corruption);
     this.storage = storage;
     this.closeStack = closeStack;
     this.auth = AuthSetup.open(config.auth(), store(), environment);
@@ -74,15 +77,16 @@ public final class MemberRuntime implements AutoCloseable {
     this.transport = environment.network().apply(identity(), storage.peerIncarnations());
     closeStack.add(transport);
     this.survey = new PeerSurvey(identity().memberId(), store().members()::table, transport);
-    this.writePath = new WritePath(config, environment, storage, transport, closeStack);
+    this.writePath = new WritePath(config, environment, storage, transport, health, closeStack);
     this.membership =
         new MembershipTasks(
             config, environment.startup(), storage, transport, replica(), closeStack);
-    writePath.start(membership.exclusions(), membership.corruption());
+    health.watchMembership(membership::waitsFor);
+    writePath.start(membership.exclusions());
+    closeStack.add(corruption);
+    corruption.start();
     membership.start();
-    this.tasks =
-        new BackgroundTasks(
-            config, environment, storage, writePath, membership.corruption(), closeStack);
+    this.tasks = new BackgroundTasks(config, environment, storage, writePath, closeStack);
   }
 
   /**
@@ -178,7 +182,7 @@ public final class MemberRuntime implements AutoCloseable {
         store().version()::current,
         store().quotas()::rules,
         new JoinProgress(identity(), store(), replica()::status),
-        membership.corruption(),
+        environment.events(),
         new Reconfiguration(membership.rules(), replica(), this::clusterEpochSeconds),
         watch(),
         machine.clock(),
@@ -193,25 +197,14 @@ public final class MemberRuntime implements AutoCloseable {
         auth);
   }
 
-  /** Empty if this member takes part in its cluster. */
-  Optional<NotReadyReason> waitsFor() {
-    return membership
-        .waitsFor()
-        .or(
-            () ->
-                space().isAside()
-                    ? Optional.of(NotReadyReason.Code.DISK_FULL.with())
-                    : Optional.empty())
-        .or(() -> stages().replica().shedding().reason().map(NotReadyReason.Code.SHEDDING::with));
-  }
-
   /** Why another member must not rely on this one for its repair. */
   private Optional<NotReadyReason> unhealthy() {
-    boolean lags = stages().replica().shedding().lagSeconds() > 1;
-    return membership
-        .corruption()
+    boolean lags =
+        health.decision().conditions().contains(Condition.STORE_BEHIND)
+            || health.decision().progress().isWalStalled();
+    return corruption
         .reason()
-        .or(this::waitsFor)
+        .or(health::notReady)
         .or(() -> lags ? Optional.of(NotReadyReason.Code.CATCHING_UP.with()) : Optional.empty());
   }
 
@@ -278,6 +271,10 @@ public final class MemberRuntime implements AutoCloseable {
 
   PeerSurvey survey() {
     return survey;
+  }
+
+  CorruptionWatch corruption() {
+    return corruption;
   }
 
   MembershipTasks membership() {

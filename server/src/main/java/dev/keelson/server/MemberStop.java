@@ -1,10 +1,6 @@
 package dev.keelson.server;
 
-import dev.keelson.server.maintenance.scrub.DamageFoundException;
-import dev.keelson.server.replication.replica.Damage;
-import dev.keelson.server.state.apply.DivergedException;
-import dev.keelson.storage.mvcc.engine.EngineException;
-import java.io.IOException;
+import dev.keelson.server.health.StorageError;
 
 /** How a member came to its end. */
 public sealed interface MemberStop {
@@ -57,37 +53,15 @@ public sealed interface MemberStop {
    * A thread could not go on; the member stopped rather than continue with state it cannot trust.
    */
   record Failed(String thread, Throwable cause) implements MemberStop {
-    private static final int DISK = 70;
-    private static final int INTERNAL = 71;
-    private static final int DAMAGED = 72;
-    private static final int DIVERGED = 73;
-
     /** Whether the next start verifies the data, and may replace it with that of the peers. */
     public boolean isRepairable() {
-      return cause instanceof DamageFoundException || Damage.isRepairable(cause);
+      var error = StorageError.of(cause);
+      return error.isBadFile() || error == StorageError.INCONSISTENT;
     }
 
-    /**
-     * The disk failed (DK-stop) or lost something, our state is another (DV-hash), or we are
-     * broken.
-     */
     @Override
     public int exitCode() {
-      if (cause instanceof DivergedException) {
-        return DIVERGED;
-      }
-      if (cause instanceof DamageFoundException) {
-        return DAMAGED;
-      }
-      for (var part = cause; part != null; part = part.getCause()) {
-        if (part instanceof EngineException engine && engine.isDamage()) {
-          return DAMAGED;
-        }
-        if (part instanceof IOException || part instanceof EngineException) {
-          return DISK;
-        }
-      }
-      return INTERNAL;
+      return StorageError.of(cause).exitCode();
     }
   }
 }

@@ -6,7 +6,7 @@ import dev.keelson.server.bootstrap.MemberEvents;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.datadir.CorruptionMarker;
 import dev.keelson.server.datadir.DataDirectory;
-import dev.keelson.server.replication.replica.Damage;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.support.CloseStack;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +80,7 @@ final class Termination implements MemberEvents {
       disk.verifyPins();
       var directory = DataDirectory.of(disk, identity.dataDir(), identity.walDir());
       String cause = String.valueOf(failed.cause().getMessage());
-      if (Damage.isRepairable(failed.cause())) {
+      if (StorageError.of(failed.cause()).isBadFile()) {
         new CorruptionMarker(cause, !failed.thread().equals(CorruptionWatch.WORKER))
             .write(directory);
       } else {

@@ -6,13 +6,12 @@ import dev.keelson.raft.Consensus;
 import dev.keelson.raft.RaftConfig;
 import dev.keelson.raft.RestoredState;
 import dev.keelson.raft.SnapshotDescriptor;
-import dev.keelson.server.bootstrap.CorruptionWatch;
 import dev.keelson.server.bootstrap.DivergenceReporter;
 import dev.keelson.server.bootstrap.MemberStorage;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.health.MemberHealth;
 import dev.keelson.server.lease.LeaseLoop;
 import dev.keelson.server.maintenance.space.DiskSpace;
-import dev.keelson.server.maintenance.space.PeerDiskStatus;
 import dev.keelson.server.maintenance.space.QuotaRule;
 import dev.keelson.server.maintenance.space.SpaceGuard;
 import dev.keelson.server.observability.metrics.MetricSources;
@@ -38,9 +37,9 @@ import dev.keelson.server.state.watch.WatchHub;
 import dev.keelson.server.state.watch.WatchWorkers;
 import dev.keelson.server.support.CloseStack;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,7 +69,7 @@ final class WritePath {
   private final PendingProposals pending;
   private final long walDiskBytes;
   private final AtomicLong walTrimmedTo = new AtomicLong();
-  private volatile BooleanSupplier isCorrupt = () -> false;
+
   private MetricSources.@Nullable Stages stages;
 
   WritePath(
@@ -78,6 +77,7 @@ final class WritePath {
       MemberEnvironment environment,
       MemberStorage storage,
       MemberTransport transport,
+      MemberHealth health,
       CloseStack closeStack)
       throws StartException {
     this.config = config;
@@ -110,6 +110,7 @@ final class WritePath {
             limits,
             pending,
             new DurabilityGate(transport),
+            health,
             machine.clock(),
             machine.random().nextLong());
     this.writes =
@@ -167,12 +168,19 @@ final class WritePath {
     } else {
       log.info("storage quota bytes={} disk={}", rule.reportedBytes(), diskBytes);
     }
-    var peers =
-        new PeerDiskStatus(
-            self, store.members()::table, transport, inbox::status, inbox::transferLeadership);
+    var health = inbox.memberHealth();
     // A corrupt member may be unable to free compacted data. The others enforce the quota.
-    LongSupplier stored = () -> isCorrupt.getAsBoolean() ? 0 : store.current().storedBytes();
-    return new SpaceGuard(self, rule, stored, store.alarms()::raised, inbox, peers);
+    LongSupplier stored = () -> health.isCorrupt() ? 0 : store.current().storedBytes();
+    return new SpaceGuard(
+        self, rule, stored, store.alarms()::raised, inbox, health, this::speaksFor);
+  }
+
+  /** Whether this member leads, and that one was removed or is not connected. */
+  private boolean speaksFor(long member) {
+    var table = store.members().table();
+    boolean isAway =
+        table.find(member).isPresent() && !transport.isConnected(member, Duration.ZERO);
+    return member != self && inbox.status().isLeader() && (isAway || table.isRemoved(member));
   }
 
   private LeaseLoop leaseLoop(ReplicaLimits limits) {
@@ -201,8 +209,7 @@ final class WritePath {
    *
    * @param replicaFailure handles the failures of the replica's thread
    */
-  void start(MemberFailure replicaFailure, CorruptionWatch corruption) {
-    isCorrupt = corruption::isCorrupt;
+  void start(MemberFailure replicaFailure) {
     var events = environment.events();
     var flushLoop = flushLoop();
     closeStack.add(flushLoop);
@@ -248,7 +255,7 @@ final class WritePath {
             copy -> MemberRegister.load(copy).orElseThrow().configuration(),
             transport,
             inbox,
-            corruption,
+            events,
             environment.worker("keelson-checkpoint"));
     closeStack.add(outgoing);
     var retention =

@@ -6,6 +6,7 @@ import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.raft.Message;
+import dev.keelson.server.health.Report;
 import dev.keelson.server.replication.transport.MemberTransport;
 import dev.keelson.server.replication.transport.PeerFilter;
 import dev.keelson.server.replication.transport.PeerListener;
@@ -180,25 +181,23 @@ final class Links implements PeerFilter {
     }
 
     @Override
-    public void conditionIs(Ping.Condition condition) {
-      transport.conditionIs(condition);
+    public void report(Ping own) {
+      transport.report(own);
     }
 
     @Override
-    public Ping.Condition conditionOf(long peer) {
-      return isConnected(peer, Duration.ZERO)
-          ? transport.conditionOf(peer)
-          : Ping.Condition.CONDITION_UNSPECIFIED;
+    public void requestReports() {
+      transport.requestReports();
     }
 
     @Override
-    public boolean isAside() {
-      return transport.isAside();
+    public Optional<Report> reportOf(long peer) {
+      return transport.reportOf(peer).filter(unused -> isConnected(peer, Duration.ZERO));
     }
 
     @Override
-    public void standAside(boolean aside) {
-      transport.standAside(aside);
+    public void suspendReplication(boolean suspended) {
+      transport.suspendReplication(suspended);
     }
 
     @Override

@@ -2,27 +2,30 @@ package dev.keelson.server.bootstrap;
 
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
+import dev.keelson.server.MemberStop;
 import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.datadir.CorruptionMarker;
-import dev.keelson.server.replication.replica.Damage;
-import dev.keelson.server.replication.replica.MemberFailure;
-import dev.keelson.server.replication.replica.ReplicaInbox;
+import dev.keelson.server.health.MemberHealth;
+import dev.keelson.server.health.StorageError;
+import dev.keelson.server.maintenance.usage.SpaceScan;
+import dev.keelson.server.state.watch.WatchWorkers;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives the failures of reads that a member can survive. After corruption, the member gives up
- * leadership, and stops for its repair once the others no longer need its vote (ADR 33).
- * Thread-safe.
+ * Receives the failures of all workers. The member survives a corrupt file, unless it cannot do
+ * without the worker that has ended. It then stops for its repair once the health policy allows
+ * that (ADR 33). Thread-safe.
  */
-public final class CorruptionWatch implements MemberFailure, AutoCloseable {
+public final class CorruptionWatch implements MemberEvents, AutoCloseable {
   /**
    * A failure of this worker is a voluntary stop, after which the member may use its data again.
    */
@@ -31,12 +34,20 @@ public final class CorruptionWatch implements MemberFailure, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(CorruptionWatch.class);
   private static final long PAUSE_NANOS = 1_000_000_000;
 
-  /** A member that was away may be the first of several that an operator replaces in turn. */
-  static final int STABLE_ROUNDS = 30;
+  /** These continue after a failed read, or the member can do without them until its repair. */
+  private static final Set<String> SURVIVABLE =
+      Set.of(
+          CALL,
+          WatchWorkers.FAILED_READ,
+          SpaceScan.WORKER,
+          "keelson-scrub",
+          "keelson-compact",
+          "keelson-checkpoint",
+          "keelson-backup");
 
   private final StartupContext context;
   private final MemberStorage storage;
-  private final ReplicaInbox replica;
+  private final MemberHealth health;
   private volatile List<Path> keptCopies = List.of();
 
   // Guarded by this. Most members never need the worker.
@@ -45,18 +56,19 @@ public final class CorruptionWatch implements MemberFailure, AutoCloseable {
 
   private final AtomicReference<@Nullable Throwable> found = new AtomicReference<>();
 
-  CorruptionWatch(StartupContext context, MemberStorage storage, ReplicaInbox replica) {
+  /** The events of the context stop the member. */
+  public CorruptionWatch(StartupContext context, MemberStorage storage, MemberHealth health) {
     this.context = context;
     this.storage = storage;
-    this.replica = replica;
+    this.health = health;
   }
 
   /** Continues with what earlier runs have found. */
-  void start() throws IOException {
+  public void start() throws IOException {
     keptCopies = CorruptionMarker.keptCopies(storage.directory());
     CorruptionMarker.read(context.disk(), storage.directory().home())
-        .ifPresent(marker -> found.set(EngineException.damaged(marker.reason())));
-    if (found.get() != null || !keptCopies.isEmpty()) {
+        .ifPresent(marker -> record(EngineException.damaged(marker.reason())));
+    if (!keptCopies.isEmpty()) {
       startWorker();
     }
     storage.whenCompactionFails(cause -> memberFailed("keelson-compact", cause));
@@ -64,13 +76,33 @@ public final class CorruptionWatch implements MemberFailure, AutoCloseable {
 
   @Override
   public void memberFailed(String thread, Throwable cause) {
-    if (!Damage.isRepairable(cause) || replica.status().configuration().members().size() == 1) {
+    boolean survives =
+        StorageError.of(cause).isBadFile()
+            && SURVIVABLE.contains(thread)
+            && storage.store().members().table().members().size() > 1;
+    if (survives) {
+      if (!health.isCorrupt()) {
+        log.warn("failed to read stored data reader={}: {}", thread, cause.toString());
+      }
+      record(cause);
+    } else {
       context.events().memberFailed(thread, cause);
-    } else if (found.get() == null
-        && cause instanceof EngineException engine
-        && engine.isReadError()) {
-      context.events().memberFailed(WORKER, cause); // the next start shows whether it lasts
-    } else if (found.compareAndSet(null, cause)) {
+    }
+  }
+
+  @Override
+  public void memberRemoved() {
+    context.events().memberRemoved();
+  }
+
+  @Override
+  public void memberExpelled(MemberStop how) {
+    context.events().memberExpelled(how);
+  }
+
+  private void record(Throwable cause) {
+    if (found.compareAndSet(null, cause)) {
+      health.corruptionFound();
       startWorker();
     }
   }
@@ -82,14 +114,9 @@ public final class CorruptionWatch implements MemberFailure, AutoCloseable {
     }
   }
 
-  /** Whether the member is known to run on corrupt data. */
-  public boolean isCorrupt() {
-    return found.get() != null;
-  }
-
   /** Present while the member runs on corrupt data. */
   public Optional<NotReadyReason> reason() {
-    return isCorrupt()
+    return health.isCorrupt()
         ? Optional.of(NotReadyReason.Code.CORRUPT.with(dataDir()))
         : Optional.empty();
   }
@@ -106,7 +133,7 @@ public final class CorruptionWatch implements MemberFailure, AutoCloseable {
   private final class Rounds implements Round {
     private String reported = "";
     private boolean hasReportedMarkers;
-    private int roundsToStay;
+    private long surveys;
 
     @Override
     public long run() {
@@ -132,36 +159,21 @@ public final class CorruptionWatch implements MemberFailure, AutoCloseable {
     }
 
     private boolean mustStay(String cause) {
-      long self = storage.identity().memberId();
-      var table = storage.store().members().table();
-      var peers = PeerHealth.query(context.lookup(), table.clusterId(), table.peerUrls());
-      var obstacle =
-          peers
-              .obstacleToRepair(table, self)
-              .or(
-                  () ->
-                      table.voters().stream()
-                          .filter(one -> one.id() < self && peers.isCorrupt(one))
-                          .findFirst()
-                          .map(one -> "member " + one.nameOrId() + " is repaired first"));
-      roundsToStay = obstacle.isPresent() ? STABLE_ROUNDS : roundsToStay - 1;
-      if (roundsToStay <= 0) {
+      var repair = health.decision().repair();
+      if (repair.mayStart()) {
         return false;
       }
-      if (obstacle.isPresent() && !reported.equals(obstacle.get())) {
-        reported = obstacle.get();
+      if (repair.obstacle().isPresent() && !reported.equals(repair.obstacle().get())) {
+        reported = repair.obstacle().get();
         log.error(
             "found corrupt data: {}; this member keeps voting, because {}. {}",
             cause,
             reported,
             NotReadyReason.Code.CORRUPT.advice().orElseThrow());
       }
-      if (replica.status().isLeader()) {
-        table.voters().stream()
-            .filter(one -> one.id() != self && peers.isHealthy(one))
-            .findFirst()
-            .ifPresent(successor -> replica.transferLeadership(successor.id()));
-      }
+      var table = storage.store().members().table();
+      var peers = PeerHealth.query(context.lookup(), table.clusterId(), table.peerUrls());
+      health.surveyed(peers.survey(++surveys, table, storage.identity().memberId()));
       return true;
     }
 

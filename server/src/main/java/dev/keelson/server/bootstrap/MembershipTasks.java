@@ -40,7 +40,7 @@ public final class MembershipTasks {
   private final Supplier<MemberTable> members;
   private final BootstrapChecks checks;
   private final ExclusionHandler exclusions;
-  private final CorruptionWatch corruption;
+
   private final AbandonedReplacement abandoned;
   private final ReconfigurationRules rules;
   private final ReturningMembers returning;
@@ -68,7 +68,7 @@ public final class MembershipTasks {
     closeStack.add(checks);
     closeStack.add(queries);
     this.exclusions = new ExclusionHandler(config, context, storage, queries, replica);
-    this.corruption = new CorruptionWatch(context, storage, replica);
+
     this.abandoned =
         new AbandonedReplacement(
             self, members, replica, context.workers(), context.clock(), context.events());
@@ -97,8 +97,7 @@ public final class MembershipTasks {
 
   /** Starts what this member must ask of the others: to replace its lost ID, or to vote. */
   public void start() throws IOException {
-    closeStack.add(corruption);
-    corruption.start();
+
     closeStack.add(abandoned);
     abandoned.check(members.get());
     var marker = new RejoinMarker(context.disk(), storage.directory().home());
@@ -164,10 +163,6 @@ public final class MembershipTasks {
 
   public BootstrapChecks checks() {
     return checks;
-  }
-
-  public CorruptionWatch corruption() {
-    return corruption;
   }
 
   public ExclusionHandler exclusions() {

@@ -5,13 +5,17 @@ import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.health.Survey;
 import dev.keelson.server.replication.transport.MemberQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,7 +51,7 @@ public record PeerHealth(Map<String, MemberQuery.Answer> responses) {
   }
 
   /** Whether the member runs on its own data, has a leader, and knows of no corruption. */
-  boolean isHealthy(Member member) {
+  private boolean isHealthy(Member member) {
     return of(member)
         .filter(
             response ->
@@ -56,28 +60,27 @@ public record PeerHealth(Map<String, MemberQuery.Answer> responses) {
         .anyMatch(itself -> itself.isStarted() && itself.incarnation() == member.incarnation());
   }
 
-  boolean isCorrupt(Member member) {
+  private boolean isCorrupt(Member member) {
     return of(member)
         .flatMap(response -> response.waitsFor().stream())
         .anyMatch(reason -> reason.code() == NotReadyReason.Code.CORRUPT);
   }
 
-  /** Why the member with this ID must not give up its data now; empty if it may. */
-  Optional<String> obstacleToRepair(MemberTable table, long id) {
-    var others =
-        table.members().stream()
-            .filter(one -> one.id() != id && !Lineage.areRelated(one.id(), id))
-            .toList();
-    int needed = table.voters().size() / 2 + 1;
-    long healthy = others.stream().filter(one -> !one.learner() && isHealthy(one)).count();
-    if (healthy < needed) {
-      return Optional.of(
-          "a repair requires %d other healthy voters, but found %d".formatted(needed, healthy));
-    }
-    return others.stream()
-        .filter(one -> isRejoining(table, one))
-        .findFirst()
-        .map(one -> "member " + one.nameOrId() + " must finish its rejoin first");
+  /** What the responses say about the members other than the one with this ID. */
+  Survey survey(long number, MemberTable table, long id) {
+    Function<Predicate<Member>, Set<Long>> others =
+        filter ->
+            table.members().stream()
+                .filter(one -> one.id() != id && !Lineage.areRelated(one.id(), id))
+                .filter(filter)
+                .map(Member::id)
+                .collect(Collectors.toSet());
+    return new Survey(
+        number,
+        table,
+        others.apply(this::isHealthy),
+        others.apply(this::isCorrupt),
+        others.apply(one -> isRejoining(table, one)));
   }
 
   /**

@@ -6,11 +6,8 @@ import dev.keelson.machine.disk.Disk;
 import dev.keelson.server.RemovedException;
 import dev.keelson.server.StartException;
 import dev.keelson.server.bootstrap.StartupPlan.Refuse;
-import dev.keelson.server.datadir.CorruptFileException;
 import dev.keelson.server.datadir.RecoveryException;
-import dev.keelson.storage.mvcc.engine.EngineException;
-import dev.keelson.storage.snapshot.SnapshotException;
-import dev.keelson.storage.wal.WalException;
+import dev.keelson.server.health.StorageError;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -72,21 +69,12 @@ public enum Refusal {
       return of(requireNonNull(unchecked.getCause()), directory);
     }
     String line = describe(cause, directory);
-    if (!isCorruption(cause)) {
+    if (cause instanceof RecoveryException || StorageError.atStart(cause) != StorageError.CORRUPT) {
       return new Refuse(
           cause instanceof RecoveryException ? CANNOT_FORCE : UNUSABLE_DATA,
           new StartException(line, cause));
     }
     return new Refuse(CORRUPT, new CorruptDataException(line + REPLACE_MEMBER, cause));
-  }
-
-  private static boolean isCorruption(Exception cause) {
-    return cause instanceof WalException.Corrupt
-        || cause instanceof WalException.SegmentMissing
-        || cause instanceof WalException.SegmentMisplaced
-        || cause instanceof SnapshotException
-        || cause instanceof CorruptFileException
-        || (cause instanceof EngineException engine && engine.isDamage());
   }
 
   private static String describe(Exception cause, Path directory) {

@@ -12,7 +12,8 @@ import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.datadir.CorruptData;
 import dev.keelson.server.datadir.PreviousIdentity;
-import dev.keelson.server.replication.replica.Damage;
+import dev.keelson.server.health.RepairDecision;
+import dev.keelson.server.health.StorageError;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +42,7 @@ record RepairPlanner(StartupFacts facts, Refuse refusal) {
     var flags = facts.config().membership();
     boolean isCorrupt =
         List.of(Refusal.CORRUPT, Refusal.DIVERGED, Refusal.WAL_LOST).contains(refusal.reason())
-            || Damage.isRepairable(refusal.exception());
+            || StorageError.of(refusal.exception()).isBadFile();
     if (!isCorrupt
         || !flags.rejoin()
         || flags.forceNewCluster()
@@ -90,7 +91,7 @@ record RepairPlanner(StartupFacts facts, Refuse refusal) {
       return isAlone ? refusal : refuse(Refusal.CANNOT_REPAIR_YET, "no other member responds");
     }
     var table = peers.members().orElseThrow();
-    var obstacle = peers.obstacleToRepair(table, self.memberId());
+    var obstacle = RepairDecision.obstacle(peers.survey(0, table, self.memberId()));
     if (obstacle.isPresent()) {
       return refuse(Refusal.CANNOT_REPAIR_YET, obstacle.get());
     }

@@ -34,7 +34,7 @@ import dev.keelson.server.datadir.OfflineChange;
 import dev.keelson.server.datadir.PartialDirectory;
 import dev.keelson.server.datadir.PreviousIdentity;
 import dev.keelson.server.datadir.RejoinMarker;
-import dev.keelson.server.replication.replica.Damage;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.support.CloseStack;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
@@ -137,7 +137,8 @@ public final class StartupExecutor {
   public static boolean recordCorruption(DataDirectory directory, EngineException failure) {
     try {
       var known = CorruptionMarker.read(directory.disk(), directory.home());
-      if (!Damage.isRepairable(failure) || known.filter(CorruptionMarker::hasStopped).isPresent()) {
+      if (!StorageError.of(failure).isBadFile()
+          || known.filter(CorruptionMarker::hasStopped).isPresent()) {
         return false;
       }
       new CorruptionMarker(String.valueOf(failure.getMessage()), true).write(directory);

@@ -26,6 +26,7 @@ import dev.keelson.server.datadir.DirectoryState.MemberData;
 import dev.keelson.server.datadir.DirectoryState.WalOnly;
 import dev.keelson.server.datadir.DirectoryState.WalState;
 import dev.keelson.server.datadir.StoredData;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.support.CloseStack;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import dev.keelson.storage.snapshot.StateDirectory;
@@ -140,7 +141,7 @@ public final class StartupObserver {
               result ->
                   result instanceof Optional<?> failure
                       && failure.orElse(null) instanceof EngineException engine
-                      && engine.isReadError());
+                      && StorageError.of(engine) == StorageError.UNREADABLE);
       unreadable = Optional.empty();
       state = directory.inspect();
     }

@@ -50,6 +50,11 @@ public record NotReadyReason(Code code, String text) {
             + " members is healthy. While writes still work, replace any lost member. If no quorum"
             + " remains, run `keelson recover` on an intact member, or restore a backup with"
             + " `keelson snapshot restore`."),
+    CANNOT_COMMIT(
+        "a majority to store its writes: no commit for %s ms",
+        "Start any member that is down. Check the WAL disks of all members, and the network"
+            + " between their peer URLs. Leadership moves automatically if another member can"
+            + " commit."),
     NO_PEER("another member to answer", NEEDS_QUORUM),
     NO_LEADER("a leader", NEEDS_QUORUM),
     NO_QUORUM("a majority of the members", NEEDS_QUORUM),
@@ -157,6 +162,11 @@ public record NotReadyReason(Code code, String text) {
   /** The field {@code reason} of {@code /health}. */
   public String healthText() {
     return code == Code.NOT_JOINED || code == Code.STALLED ? text : WAITS + text;
+  }
+
+  /** Whether the member's own store is current, so that it serves reads as well as any other. */
+  public boolean servesReads() {
+    return code == Code.CANNOT_COMMIT;
   }
 
   /** The values in the text, as far as it has the form of its code. */

@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.DefragmentRequest;
 import dev.keelson.api.etcdserverpb.HashKVRequest;
 import dev.keelson.api.etcdserverpb.HashRequest;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.SnapshotRequest;
+import dev.keelson.api.etcdserverpb.WatchCreateRequest;
+import dev.keelson.api.etcdserverpb.WatchGrpc;
+import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Round;
@@ -18,7 +22,10 @@ import dev.keelson.server.Scrape;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
 import dev.keelson.server.admin.DirectoryExamination;
+import dev.keelson.server.health.RepairDecision;
 import dev.keelson.storage.snapshot.StateDirectory;
+import io.grpc.CallOptions;
+import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -28,6 +35,7 @@ import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -119,6 +127,31 @@ class CorruptMemberScenarioTest {
     }
   }
 
+  @Test
+  @Tag("DK-policy")
+  void memberKeepsVotingWhenAWatchReadsACorruptBlock() throws Exception {
+    try (var cluster = newCluster()) {
+      startWithFastRepairChecks(cluster, 0, 1, 2);
+      int leader = cluster.awaitLeader();
+      int corrupt = corruptLastFollower(cluster, leader);
+
+      assertVotesAfter(() -> assertWatchFails(cluster, corrupt), cluster, corrupt, leader);
+    }
+  }
+
+  private static void assertWatchFails(TestCluster cluster, int member) {
+    var all = ByteString.copyFrom(new byte[1]);
+    var create = WatchCreateRequest.newBuilder().setKey(all).setRangeEnd(all).setStartRevision(1);
+    var responses =
+        ClientCalls.blockingServerStreamingCall(
+            cluster.client(member).connection(),
+            WatchGrpc.getWatchMethod(),
+            CallOptions.DEFAULT.withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS),
+            WatchRequest.newBuilder().setCreateRequest(create).build());
+    assertThatThrownBy(() -> responses.forEachRemaining(_ -> {}))
+        .hasMessage("UNAVAILABLE: " + EtcdError.MEMBER_CORRUPT.message());
+  }
+
   private static void assertMaintenanceFails(TestCluster cluster, int member) {
     var calls = MaintenanceGrpc.newBlockingStub(cluster.client(member).connection());
     String error = EtcdError.MEMBER_CORRUPT.message();
@@ -153,7 +186,7 @@ class CorruptMemberScenarioTest {
       failure.run();
     }
     // Long enough for a member that wrongly sees a healthy majority to stop.
-    int enough = repairChecks.get() + 2 * CorruptionWatch.STABLE_ROUNDS;
+    int enough = repairChecks.get() + 2 * RepairDecision.STABLE_SURVEYS;
     await()
         .atMost(PATIENCE)
         .failFast("the corrupt member has stopped", () -> !cluster.server(corrupt).isRunning())

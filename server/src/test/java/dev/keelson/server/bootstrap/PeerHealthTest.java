@@ -7,6 +7,7 @@ import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.health.RepairDecision;
 import dev.keelson.server.replication.transport.MemberQuery;
 import java.util.HashMap;
 import java.util.List;
@@ -107,7 +108,7 @@ class PeerHealthTest {
   }
 
   private Optional<String> obstacle() {
-    return new PeerHealth(responses).obstacleToRepair(table, 1);
+    return RepairDecision.obstacle(new PeerHealth(responses).survey(1, table, 1));
   }
 
   private void respond(long member, long processId, Optional<NotReadyReason> reason) {

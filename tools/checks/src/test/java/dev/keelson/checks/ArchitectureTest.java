@@ -42,6 +42,7 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("TM-mono")
 @Tag("JV-files")
 @Tag("I13")
+@Tag("DK-policy")
 class ArchitectureTest {
   private static final String BASE = "dev.keelson.";
 
@@ -61,6 +62,7 @@ class ArchitectureTest {
           "state",
           "datadir",
           "config",
+          "health",
           "replication",
           "lease",
           "maintenance",
@@ -91,6 +93,7 @@ class ArchitectureTest {
             directions(),
             serverLayers(),
             handlers(),
+            healthPolicy(),
             libraries(),
             optionalLibraries(),
             state())
@@ -136,6 +139,7 @@ class ArchitectureTest {
             "server.api.service",
             "server.api.http",
             "server.bootstrap",
+            "server.health",
             "server.replication.transport")
         .map(
             name ->
@@ -479,6 +483,54 @@ class ArchitectureTest {
             .should()
             .beFinal()
             .because("there is no static mutable state"));
+  }
+
+  private static List<ArchRule> healthPolicy() {
+    var monitor = HasName.Predicates.name(BASE + "server.health.HealthMonitor");
+    var others = noClasses().that(resideInAPackage(BASE + "server..").and(not(monitor)));
+    return List.of(
+        others
+            .should()
+            .accessTargetWhere(
+                accesses("server.*", "suspendReplication")
+                    .or(accesses("raft.Input.(StepDown|PreferSuccessors)", "<init>"))
+                    .or(
+                        accesses("raft.Input.TransferLeadership", "<init>")
+                            .and(not(from("ReplicaInbox"))))
+                    .or(
+                        accesses("server.*ReplicaInbox", "transferLeadership")
+                            .and(not(from("MemberRuntime")))))
+            .as("only the health monitor suspends replication or changes the leader")
+            .because("MemberRuntime passes on only the operator's move-leader (DK-policy)"),
+        noClasses()
+            .that(resideInAPackage(BASE + "server.."))
+            .should()
+            .accessTargetWhere(
+                accesses("storage.*EngineException", "isDamage|isReadError")
+                    .and(not(from("StorageError"))))
+            .as("one function classifies storage errors"),
+        noClasses()
+            .that()
+            .haveNameMatching(
+                ".*server.health.(HealthPolicy|Shedding|Space|Leadership|RepairDecision|Peers)")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                "(.*\\.(machine|slf4j|concurrent)\\..*|.*\\.(MemberHealth|PeerReports))")
+            .as("the health policy is a pure function"));
+  }
+
+  private static DescribedPredicate<JavaAccess<?>> accesses(String owners, String members) {
+    return DescribedPredicate.describe(
+        owners + "." + members,
+        access ->
+            access.getTargetOwner().getName().matches(BASE + owners)
+                && access.getTarget().getName().matches(members));
+  }
+
+  private static DescribedPredicate<JavaAccess<?>> from(String origin) {
+    return DescribedPredicate.describe(
+        "from " + origin, access -> access.getOriginOwner().getSimpleName().equals(origin));
   }
 
   private static List<ArchRule> handlers() {

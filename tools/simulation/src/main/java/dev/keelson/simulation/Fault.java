@@ -103,11 +103,12 @@ record Fault(long atNanos, Kind kind, Victim victim, int choice, long durationNa
     /** The victim loses power, and the last synced write of its WAL is corrupt afterwards. */
     CORRUPT_WAL_END,
     /** A cluster of one member grows to three; then its founder loses its disk. */
-    GROW;
+    GROW,
+    /** The victim's free disk space is slightly below its reserve, for three times the duration. */
+    NEARLY_FULL_DISK;
 
     /** Drawn before all other kinds; the order keeps the draws of older seeds. */
-    static final List<Kind> FIRST =
-        List.copyOf(EnumSet.complementOf(EnumSet.range(DISK_ERROR, GROW)));
+    static final List<Kind> FIRST = List.copyOf(EnumSet.range(POWER_LOSS, TRANSFER));
 
     /** Drawn after the first ones. */
     static final List<Kind> LATER = List.copyOf(EnumSet.range(WALL_JUMP, WIPE));

@@ -6,6 +6,7 @@ import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.WatchGrpc;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.machine.testing.SimulatedCrash;
+import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.MemberRuntime;
 import dev.keelson.server.MemberStop;
 import dev.keelson.server.api.call.CallMeasures;
@@ -13,10 +14,12 @@ import dev.keelson.server.api.call.StreamHandler;
 import dev.keelson.server.api.http.HealthMeasures;
 import dev.keelson.server.api.service.ClientServices;
 import dev.keelson.server.api.service.Monitoring;
+import dev.keelson.server.bootstrap.CorruptionWatch;
 import dev.keelson.server.bootstrap.PeerDataWatch;
 import dev.keelson.server.maintenance.space.SpaceReclaimer;
 import dev.keelson.server.maintenance.usage.SpaceScan;
 import dev.keelson.server.replication.ClusterVersionUpdater;
+import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.replication.snapshot.IncomingSnapshots;
 import dev.keelson.server.replication.transport.PeerListener;
 import dev.keelson.storage.wal.WalWriter;
@@ -26,7 +29,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,14 +48,14 @@ public final class MemberLife {
   private @Nullable PeerListener router;
   private @Nullable ClientServices services;
   private @Nullable MemberCalls calls;
+  private @Nullable MemberFailure failure;
   private @Nullable SimulatedTransfer heard;
-  private Ping.Condition condition = Ping.Condition.CONDITION_UNSPECIFIED;
-  private Ping.@Nullable Pace reportedPace;
+  private Ping pong = Ping.getDefaultInstance();
   private @Nullable SimulatedTransport transport;
   private long id;
   private boolean impostor;
   private boolean refused;
-  private boolean aside;
+  private boolean suspended;
   private boolean stopping;
   private boolean over;
 
@@ -70,6 +72,7 @@ public final class MemberLife {
     router = opened.router();
     var monitoring = new Monitoring(new CallMeasures(), new HealthMeasures(), exchange -> {});
     var parts = world.planted().parts(this, opened.services(monitoring));
+    failure = parts.failure();
     calls = new MemberCalls(world, this, parts);
     services = new ClientServices(parts, member.config().limits(), calls.budget());
     opened.publish(() -> {});
@@ -154,6 +157,15 @@ public final class MemberLife {
     return core;
   }
 
+  RaftStatus status() {
+    return core().replica().status();
+  }
+
+  /** Reports a failed read of the store, as a call does. */
+  void readFailed(Throwable cause) {
+    requireNonNull(failure).callFailed(cause);
+  }
+
   boolean isBegun() {
     return core != null;
   }
@@ -216,20 +228,12 @@ public final class MemberLife {
   }
 
   /** What it tells its peers of itself. */
-  Ping.Condition condition() {
-    return condition;
+  Ping pong() {
+    return pong;
   }
 
-  void conditionIs(Ping.Condition now) {
-    condition = now;
-  }
-
-  Optional<Ping.Pace> reportedPace() {
-    return Optional.ofNullable(reportedPace);
-  }
-
-  void report(Ping.Pace now) {
-    reportedPace = now;
+  void report(Ping now) {
+    pong = now;
   }
 
   void count(String what) {
@@ -237,15 +241,16 @@ public final class MemberLife {
   }
 
   /** Whether no peer can connect. */
-  boolean isAside() {
-    return aside;
+  boolean isSuspended() {
+    return suspended;
   }
 
-  void standAside(boolean now) {
-    if (now && !aside) {
-      world.count("members that stood aside");
+  void suspendReplication(boolean now) {
+    if (now && !suspended) {
+      world.count("members that suspended replication");
+      world.liveness().leaves(this, "suspended replication");
     }
-    aside = now;
+    suspended = now;
   }
 
   /** Plans an event of this process. */
@@ -341,6 +346,10 @@ public final class MemberLife {
       return;
     }
     if (member.mayStopFor(worker, cause)) {
+      if (worker.equals(CorruptionWatch.WORKER)) {
+        world.count("members that stopped for a repair");
+        world.liveness().leaves(this, "stopped for its repair");
+      }
       stopping = true;
       // Its last round may have synced before it failed.
       world.monitor().torn(this);

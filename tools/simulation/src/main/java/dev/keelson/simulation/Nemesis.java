@@ -86,6 +86,7 @@ final class Nemesis {
         }
       }
       case LOW_DISK -> world.lowDisks().strike(victim, fault.durationNanos());
+      case NEARLY_FULL_DISK -> world.lowDisks().nearlyFill(victim, 3 * fault.durationNanos());
       case EXCHANGE -> world.upgrades().strike(victim, fault.durationNanos());
       case LOSE_QUORUM -> {
         if (world.mayLoseQuorum()) {

@@ -79,13 +79,8 @@ public interface Planted {
     return true;
   }
 
-  /** What a member hears of the condition of another one. */
-  default Ping.Condition told(Ping.Condition sound) {
-    return sound;
-  }
-
-  /** What a member hears of the pace of another one. */
-  default Ping.Pace heard(Ping.Pace sound) {
+  /** The report that a member receives from another one. */
+  default Ping heard(Ping sound) {
     return sound;
   }
 

@@ -12,10 +12,12 @@ import java.util.List;
 final class Recovery {
   private static final long SECOND = 1_000_000_000;
   private static final long LIMIT_NANOS = 60 * SECOND;
+  private static final long REST_NANOS = 40 * SECOND;
 
   private final World world;
   private final Chance chance;
   private final List<SimulatedMember> core;
+  private final List<SimulatedMember> unusable = new ArrayList<>();
   private final Trial trial;
   private final LeaseDeadline leases;
 
@@ -29,10 +31,16 @@ final class Recovery {
   }
 
   void run() {
-    if (!world.mishaps().areActive()) {
-      chooseCore();
+    var outsiders = world.mishaps().areActive() ? List.<SimulatedMember>of() : chooseCore();
+    boolean keepsOutsiders = has(Settings.Tasks.FAULTY_MINORITY) && !outsiders.isEmpty();
+    if (!keepsOutsiders) {
+      outsiders.forEach(SimulatedMember::retire);
     }
+    unusable.forEach(SimulatedMember::retire);
     heal();
+    if (keepsOutsiders && !commitsBeside(outsiders)) {
+      return;
+    }
     long until = world.timeline().now() + LIMIT_NANOS;
     world.monitor().unrest().begin();
     trial.begin();
@@ -45,9 +53,64 @@ final class Recovery {
       }
       checkProgress();
     }
-    if (everybodyLeaves() && backupsCatchUp()) {
+    if (everybodyLeaves() && survivesFaultPair() && backupsCatchUp()) {
       end();
     }
+  }
+
+  private boolean has(int lastingFaults) {
+    return world.settings().tasks().lastingFaults() == lastingFaults;
+  }
+
+  /**
+   * I39: members that keep running with their faults do not block the healthy majority.
+   *
+   * @return false if the run is over
+   */
+  private boolean commitsBeside(List<SimulatedMember> outsiders) {
+    var all = new ArrayList<>(outsiders);
+    all.addAll(core);
+    long end = world.liveness().checkRecovery();
+    for (int victim = 0; victim < outsiders.size(); victim++) {
+      for (int count = 0; count < 2; count++) {
+        var fault = LastingFault.draw(chance, all.size());
+        if (fault.kind() != LastingFault.Kind.ALL_WALS_HANG) {
+          new LastingFault(fault.kind(), victim, fault.peers()).strike(world, all);
+        }
+      }
+    }
+    world.count("recoveries beside faulty members");
+    boolean goesOn = world.runUntil(end);
+    outsiders.forEach(SimulatedMember::retire);
+    return goesOn;
+  }
+
+  /**
+   * I38 and I39 under two faults, which are then healed.
+   *
+   * @return false if the run is over
+   */
+  private boolean survivesFaultPair() {
+    var members = new ArrayList<>(present());
+    var leader = world.leader().filter(members::contains);
+    // A member with a corrupt or lying disk may not start again.
+    if (!has(Settings.Tasks.FAULT_PAIR)
+        || leader.isEmpty()
+        || members.stream().anyMatch(member -> member.isDamaged() || member.mayRefuseToStart())) {
+      return true;
+    }
+    members.remove(leader.get());
+    members.addFirst(leader.get());
+    long gap =
+        chance.oneOf(List.of(0L, Liveness.SETTLED_NANOS, chance.nextInt(8_000) * 1_000_000L));
+    var first = LastingFault.draw(chance, members.size());
+    var second = LastingFault.draw(chance, members.size());
+    if (!world.runUntil(world.liveness().checkPair(members, first, second, gap))) {
+      return false;
+    }
+    heal();
+    // Longer than a request can wait, and than a corrupt member stays before its repair.
+    return world.runUntil(world.timeline().now() + REST_NANOS);
   }
 
   /**
@@ -110,21 +173,24 @@ final class Recovery {
   /**
    * Chooses enough members for a majority, and perhaps more. An added member that never ran is
    * started now.
+   *
+   * @return the other usable members
    */
-  private void chooseCore() {
+  private List<SimulatedMember> chooseCore() {
     var configurations = world.monitor().configurations();
     var others = new ArrayList<>(world.members());
     var gone = others.stream().filter(member -> configurations.isRemoved(member.id())).toList();
     var lost = others.stream().filter(this::isOfNoMoreUse).toList();
     others.removeIf(member -> member.isRetired() || gone.contains(member) || lost.contains(member));
-    int wanted = chance.between(1, Math.max(1, others.size()));
+    int drawn = chance.between(1, Math.max(1, others.size()));
+    int wanted = has(Settings.Tasks.FAULT_PAIR) ? others.size() : drawn;
     while (!others.isEmpty()
         && (core.size() < wanted || !configurations.canDecide(this::isSureToVote))) {
       core.add(others.remove(chance.nextInt(others.size())));
     }
-    others.forEach(SimulatedMember::retire);
-    gone.forEach(SimulatedMember::retire);
-    lost.forEach(SimulatedMember::retire);
+    unusable.addAll(gone);
+    unusable.addAll(lost);
+    return others;
   }
 
   /**
@@ -154,6 +220,7 @@ final class Recovery {
       member.healDisk();
       member.rouse();
       member.life().ifPresent(life -> life.pace().slowDisk(1));
+      member.life().ifPresent(life -> life.pace().delaySyncs(0));
       member.life().ifPresent(MemberLife::endStalls);
       for (var other : core) {
         member.life().ifPresent(life -> life.plan(0, () -> life.router().onConnected(other.id())));

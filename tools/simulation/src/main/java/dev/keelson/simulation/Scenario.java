@@ -24,7 +24,7 @@ final class Scenario {
     // Fast enough for all that must happen within a beat.
     this.settings =
         drawn
-            .with(drawn.tasks().withLockers(0))
+            .with(drawn.tasks().with(0, 0))
             .with(
                 new Speeds(
                     Math.min(speeds.networkNanos(), 5_000_000),
@@ -70,7 +70,11 @@ final class Scenario {
   }
 
   void lockers(int count) {
-    settings = settings.with(settings.tasks().withLockers(count));
+    settings = settings.with(settings.tasks().with(count, 0));
+  }
+
+  void faultPair() {
+    settings = settings.with(settings.tasks().with(0, Settings.Tasks.FAULT_PAIR));
   }
 
   void keys(int count) {

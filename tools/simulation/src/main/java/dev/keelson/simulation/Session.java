@@ -43,15 +43,16 @@ final class Session {
       return;
     }
     var life = chance.oneOf(world.members()).life();
-    if (life.isEmpty()) {
-      return;
-    }
+    life.ifPresent(this::logInAt);
+  }
+
+  void logInAt(MemberLife life) {
     asking = true;
     var request =
         AuthenticateRequest.newBuilder().setName(user).setPassword(passwordOf(user)).build();
     new SimulatedCall<AuthenticateResponse>(
             world,
-            life.get(),
+            life,
             Credentials.NONE,
             reply -> {
               asking = false;

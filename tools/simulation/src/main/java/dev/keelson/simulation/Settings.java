@@ -24,6 +24,7 @@ public record Settings(
    * @param retentionNanos of automatic compaction
    * @param clientMemoryBytes a small budget, with its timer and a {@link GreedyClient}
    * @param lockers the number of {@link LockClient}s
+   * @param lastingFaults {@link #FAULTY_MINORITY} or {@link #FAULT_PAIR}
    */
   public record Tasks(
       int all,
@@ -31,16 +32,24 @@ public record Settings(
       int scrubSeconds,
       long retentionNanos,
       long clientMemoryBytes,
-      int lockers) {
+      int lockers,
+      int lastingFaults) {
     public static final Tasks ONLY_NEEDED = new Tasks(0, 0, 0, 0, 0);
+
+    /** The members outside the healthy majority keep running, with faults, as it recovers. */
+    static final int FAULTY_MINORITY = 1;
+
+    /** Two faults strike the cluster after it has recovered. */
+    static final int FAULT_PAIR = 2;
 
     public Tasks(
         int all, int backupSeconds, int scrubSeconds, long retentionNanos, long clientMemoryBytes) {
-      this(all, backupSeconds, scrubSeconds, retentionNanos, clientMemoryBytes, 0);
+      this(all, backupSeconds, scrubSeconds, retentionNanos, clientMemoryBytes, 0, 0);
     }
 
-    Tasks withLockers(int count) {
-      return new Tasks(all, backupSeconds, scrubSeconds, retentionNanos, clientMemoryBytes, count);
+    Tasks with(int lockClients, int faults) {
+      return new Tasks(
+          all, backupSeconds, scrubSeconds, retentionNanos, clientMemoryBytes, lockClients, faults);
     }
 
     private static Tasks draw(Chance chance) {
@@ -50,7 +59,8 @@ public record Settings(
           chance.happens(0.3) ? chance.between(3, 20) : 0,
           chance.happens(0.3) ? chance.magnitude(500_000_000, 10_000_000_000L) : 0,
           0,
-          chance.happens(0.25) ? chance.between(2, 4) : 0);
+          chance.happens(0.25) ? chance.between(2, 4) : 0,
+          chance.nextInt(3));
     }
   }
 
@@ -274,14 +284,20 @@ public record Settings(
     }
     // Members of the oldest version have no quotas.
     boolean hasTenants = !faults.containsKey(Fault.Kind.EXCHANGE) && chance.happens(0.05);
+    var tasks = Tasks.draw(chance);
+    drawLowDisks(chance, all, faults);
     return new Settings(
-        voters,
-        sizes,
-        speeds,
-        faults,
-        all.withTenants(hasTenants ? 2 : 0),
-        Tasks.draw(chance),
-        horizonNanos);
+        voters, sizes, speeds, faults, all.withTenants(hasTenants ? 2 : 0), tasks, horizonNanos);
+  }
+
+  /** I28 needs a fixed set of voters, and no other reason for NOSPACE. */
+  private static void drawLowDisks(Chance chance, Load load, Map<Fault.Kind, Double> faults) {
+    if (load.changeNanos() == 0
+        && load.quotaBytes() == 0
+        && Fault.Kind.MISHAPS.stream().noneMatch(faults::containsKey)
+        && chance.happens(0.5)) {
+      faults.put(Fault.Kind.NEARLY_FULL_DISK, chance.between(3, 15) / 100.0);
+    }
   }
 
   private static void drawMishaps(Chance chance, int voters, Map<Fault.Kind, Double> faults) {

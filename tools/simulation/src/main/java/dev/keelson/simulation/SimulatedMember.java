@@ -40,7 +40,6 @@ public final class SimulatedMember {
   private static final int DISK_FAILED = 70;
   private static final int DATA_DAMAGED = 72;
   private static final double DRIFT = 0.01;
-  private static final long DISK_BYTES = 1L << 40;
 
   private final World world;
   private final int number;
@@ -549,11 +548,7 @@ public final class SimulatedMember {
     }
   }
 
-  /** The same disk for data and log. */
   DiskSpace space() {
-    return () ->
-        List.of(
-            new DiskSpace.Volume(
-                DISK_BYTES, world.lowDisks().isLow(this) ? DISK_BYTES >> 20 : DISK_BYTES));
+    return () -> List.of(world.lowDisks().volumeOf(this));
   }
 }

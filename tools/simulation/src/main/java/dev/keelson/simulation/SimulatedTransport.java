@@ -8,6 +8,7 @@ import dev.keelson.raft.Effect;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.Proposal;
 import dev.keelson.server.datadir.PeerIncarnations;
+import dev.keelson.server.health.Report;
 import dev.keelson.server.replication.transport.MemberTransport;
 import dev.keelson.server.replication.transport.PeerFrames;
 import dev.keelson.server.replication.transport.TransferListener;
@@ -31,11 +32,18 @@ final class SimulatedTransport implements MemberTransport {
   private static final long REDIAL_NANOS = 50_000_000;
   private static final long UNREACHABLE_NANOS = 1_000_000_000;
 
+  private static final long PING_NANOS = TransportConfig.Timing.defaults().tick().toNanos();
+
   private final World world;
   private final MemberLife life;
 
   /** By id, the connections that are open unless something has broken them. */
   private final Map<Long, Connection> connected = new HashMap<>();
+
+  private final Map<Long, Pong> pongs = new HashMap<>();
+  private long requestedAt = -1;
+
+  private record Pong(MemberLife from, Ping ping, long at) {}
 
   /** With this process of the peer, made in this era of the connections between the two. */
   private record Connection(MemberLife there, int era) {}
@@ -184,7 +192,7 @@ final class SimulatedTransport implements MemberTransport {
     if (there.core().identity().clusterId() != life.core().identity().clusterId()) {
       return false;
     }
-    if (there.isAside()) {
+    if (there.isSuspended()) {
       connected.remove(there.id());
       return false;
     }
@@ -285,9 +293,11 @@ final class SimulatedTransport implements MemberTransport {
   public void shipSnapshot(long peer, long term, SnapshotSource source, TransferListener listener) {
     var receiver = world.find(peer);
     // Each transfer has a connection of its own.
-    boolean isAside =
-        receiver.flatMap(SimulatedMember::life).filter(MemberLife::isAside).isPresent();
-    if (receiver.isEmpty() || isAside || world.handshakes().obstacle(life.id(), peer).isPresent()) {
+    boolean isSuspended =
+        receiver.flatMap(SimulatedMember::life).filter(MemberLife::isSuspended).isPresent();
+    if (receiver.isEmpty()
+        || isSuspended
+        || world.handshakes().obstacle(life.id(), peer).isPresent()) {
       life.plan(
           UNREACHABLE_NANOS,
           () -> {
@@ -304,7 +314,7 @@ final class SimulatedTransport implements MemberTransport {
     return !world.network().isCut(life.id(), peer)
         && !world.network().isCut(peer, life.id())
         && !isLockedOut(peer)
-        && world.processOf(peer).filter(one -> !one.isAside()).isPresent();
+        && world.processOf(peer).filter(one -> !one.isSuspended()).isPresent();
   }
 
   @Override
@@ -313,40 +323,39 @@ final class SimulatedTransport implements MemberTransport {
   }
 
   @Override
-  public void conditionIs(Ping.Condition condition) {
-    life.conditionIs(condition);
+  public void report(Ping own) {
+    life.report(own);
   }
 
   @Override
-  public Ping.Condition conditionOf(long peer) {
-    var there = world.find(peer).flatMap(SimulatedMember::life);
-    return isConnected(peer, Duration.ZERO) && there.isPresent()
-        ? world.planted().told(there.get().condition())
-        : Ping.Condition.CONDITION_UNSPECIFIED;
+  public void requestReports() {
+    requestedAt = life.now();
+  }
+
+  /** Pings are no events: a peer that can respond does so at once, when a ping is due. */
+  @Override
+  public Optional<Report> reportOf(long peer) {
+    var there = world.processOf(peer).filter(one -> one != life && !one.isSuspended());
+    var last = pongs.get(peer);
+    if (there.isEmpty() || isLockedOut(peer) || (last != null && last.from != there.get())) {
+      pongs.remove(peer);
+      return Optional.empty();
+    }
+    boolean isDue = last == null || last.at <= requestedAt || life.now() - last.at >= PING_NANOS;
+    if (isDue
+        && isConnected(peer, Duration.ZERO)
+        && !there.get().member().isPaused()
+        && there.get().stalledFor("keelson-replica") <= 0) {
+      last = new Pong(there.get(), world.planted().heard(there.get().pong()), life.now());
+      pongs.put(peer, last);
+    }
+    return Optional.ofNullable(last)
+        .map(one -> new Report(one.ping, (life.now() - one.at) / 1_000_000));
   }
 
   @Override
-  public void paceIs(Ping.Pace pace) {
-    life.report(pace);
-  }
-
-  @Override
-  public Optional<Ping.Pace> paceOf(long peer, long maxAgeNanos) {
-    return world
-        .processOf(peer)
-        .filter(there -> !there.member().isPaused() && isConnected(peer, Duration.ZERO))
-        .flatMap(MemberLife::reportedPace)
-        .map(world.planted()::heard);
-  }
-
-  @Override
-  public boolean isAside() {
-    return life.isAside();
-  }
-
-  @Override
-  public void standAside(boolean aside) {
-    life.standAside(aside);
+  public void suspendReplication(boolean suspended) {
+    life.suspendReplication(suspended);
   }
 
   @Override

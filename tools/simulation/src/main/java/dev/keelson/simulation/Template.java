@@ -4,6 +4,7 @@ import dev.keelson.machine.testing.FaultPlan.Operation;
 import dev.keelson.simulation.DiskFaults.Place;
 import dev.keelson.simulation.Fault.Kind;
 import dev.keelson.simulation.Fault.Victim;
+import java.util.List;
 
 /**
  * Scenarios that are known to find bugs: each fixes the order and victims of its faults and the
@@ -490,6 +491,16 @@ public enum Template {
     }
   },
 
+  /** Two {@link LastingFault}s strike a quiet cluster of one, three or five members. */
+  FAULT_PAIRS {
+    @Override
+    void fill(Scenario scenario) {
+      scenario.voters(scenario.chance.oneOf(List.of(1, 3, 3, 3, 5, 5, 5, 5)));
+      scenario.clients(1, 0, 0);
+      scenario.busy(1_000, 0);
+      scenario.faultPair();
+    }
+  },
   /** Bits flip on one disk and on every link, until the member with that disk must notice. */
   DAMAGE {
     @Override

@@ -50,6 +50,7 @@ public final class World {
   private final ReplacedDisks replacedDisks = new ReplacedDisks(this);
   private final LowDisks lowDisks;
   private final Upgrades upgrades;
+  private final Liveness liveness = new Liveness(this);
   private final QuotaRecount quotas = new QuotaRecount(this);
   private final Map<Long, SimulatedMember> byId = new TreeMap<>();
   private final List<Client> clients = new ArrayList<>();
@@ -189,6 +190,10 @@ public final class World {
 
   LowDisks lowDisks() {
     return lowDisks;
+  }
+
+  Liveness liveness() {
+    return liveness;
   }
 
   QuotaRecount quotas() {

@@ -33,12 +33,17 @@ record Hunt(LongFunction<Plan> plans, long first) {
     return withFixedSchedule(ordeal::plan, first);
   }
 
-  /** Without optional tasks, which would change the schedule for which the seed is known. */
+  /**
+   * Without optional tasks and low disks, which would change the schedule for which the seed is
+   * known.
+   */
   private static Hunt withFixedSchedule(LongFunction<Plan> plans, long first) {
     return new Hunt(
         seed -> {
           var plan = plans.apply(seed);
-          return plan.with(plan.settings().with(Settings.Tasks.ONLY_NEEDED));
+          var faults =
+              plan.faults().stream().filter(fault -> fault.kind() != Fault.Kind.NEARLY_FULL_DISK);
+          return plan.with(faults.toList()).with(plan.settings().with(Settings.Tasks.ONLY_NEEDED));
         },
         first);
   }

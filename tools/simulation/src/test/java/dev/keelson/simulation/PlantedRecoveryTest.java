@@ -93,8 +93,8 @@ class PlantedRecoveryTest {
   /** 64: a member whose disk is low takes those of all others for low, too. */
   private record SeesNoRoomElsewhere() implements Planted {
     @Override
-    public Ping.Condition told(Ping.Condition sound) {
-      return Ping.Condition.DISK_LOW;
+    public Ping heard(Ping sound) {
+      return sound.toBuilder().clearHealth().setCondition(Ping.Condition.DISK_LOW).build();
     }
   }
 

@@ -54,8 +54,8 @@ class SlowMemberTest {
     var planted =
         new Planted() {
           @Override
-          public Ping.Pace heard(Ping.Pace sound) {
-            return mistake.apply(sound);
+          public Ping heard(Ping sound) {
+            return sound.toBuilder().setPace(mistake.apply(sound.getPace())).build();
           }
         };
     return new SlowMemberRun(1, trouble, false, planted);

@@ -92,7 +92,8 @@ class TemplateTest {
               "founders of a grown cluster wiped",
               "founders that a peer called during their start",
               "members that exited to rejoin");
-      case LOW_DISKS -> List.of("members that stood aside");
+      case FAULT_PAIRS -> List.of("lasting fault HUNG_WAL");
+      case LOW_DISKS -> List.of("members that suspended replication");
       case ROLLING_UPGRADE ->
           List.of(
               "events in clusters that were upgraded", "events in clusters that were downgraded");

@@ -1,7 +1,7 @@
 package dev.keelson.server.api.call;
 
 import dev.keelson.machine.time.Clock;
-import dev.keelson.server.replication.replica.Damage;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.support.log.LogLimiter;
 import org.slf4j.Logger;
@@ -24,8 +24,8 @@ public final class FailureLog implements CallFailures {
 
   @Override
   public void callFailed(String method, Throwable cause) {
-    if (Damage.isShownBy(cause)) {
-      failure.memberFailed(Thread.currentThread().getName(), cause);
+    if (StorageError.concernsMember(cause)) {
+      failure.callFailed(cause);
     }
     var suppressed = limiter.admit("internal error");
     if (suppressed.isPresent()) {

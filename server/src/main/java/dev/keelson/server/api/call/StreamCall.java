@@ -4,7 +4,7 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.CallContext.Extent;
 import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.MemoryWaiters.Ticket;
-import dev.keelson.server.replication.replica.Damage;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.server.support.LargeValueTurn;
 import dev.keelson.storage.mvcc.ReadView;
@@ -165,7 +165,7 @@ final class StreamCall<Q, R> extends ScopedCall<Q, R> implements StreamSink<R> {
       chargeHandler();
     } catch (RuntimeException e) {
       pipeline.failed(e);
-      fail(Damage.errorOf(e));
+      fail(StorageError.of(e).callError());
     } finally {
       depth--;
     }
@@ -223,7 +223,7 @@ final class StreamCall<Q, R> extends ScopedCall<Q, R> implements StreamSink<R> {
 
   private void readFailed(RuntimeException cause, Consumer<EtcdError> failed) {
     pipeline.failed(cause);
-    resume(() -> failed.accept(Damage.errorOf(cause)));
+    resume(() -> failed.accept(StorageError.of(cause).callError()));
   }
 
   @Override

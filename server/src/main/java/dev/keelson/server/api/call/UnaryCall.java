@@ -4,8 +4,8 @@ import dev.keelson.api.etcdserverpb.AuthenticateRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.MemoryWaiters.Ticket;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.replication.replica.Completion;
-import dev.keelson.server.replication.replica.Damage;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.state.apply.ApplyResult;
 import dev.keelson.storage.mvcc.KeyValue;
@@ -330,7 +330,7 @@ final class UnaryCall<Q, R> extends ScopedCall<Q, R> implements CallContext, Ans
       return Status.OK;
     } catch (RuntimeException e) {
       pipeline.failed(e);
-      return Status.INTERNAL.withDescription(Damage.errorOf(e).message());
+      return Status.INTERNAL.withDescription(StorageError.of(e).callError().message());
     }
   }
 
@@ -361,7 +361,7 @@ final class UnaryCall<Q, R> extends ScopedCall<Q, R> implements CallContext, Ans
 
   void failUnexpectedly(RuntimeException cause) {
     pipeline.failed(cause);
-    if (Damage.isRepairable(cause)) {
+    if (StorageError.of(cause).isBadFile()) {
       fail(StatusCode.UNAVAILABLE, EtcdError.MEMBER_CORRUPT.message());
     } else {
       fail(EtcdError.INTERNAL_ERROR);

@@ -42,7 +42,11 @@ public final class HealthEndpoint implements HttpEndpoint {
         return;
       }
     }
-    var standstill = reads.standstill();
+    // Liveness probes ask for a serializable check, which must not depend on the other members.
+    var standstill =
+        reads
+            .standstill()
+            .filter(reason -> !(reason.servesReads() && query.isTrue("serializable")));
     if (standstill.isPresent() && !excluded.contains(STALLED)) {
       query.reply().accept(notReady(standstill.get()));
     } else if (!reads.hasLeader() && !query.isTrue("serializable")) {

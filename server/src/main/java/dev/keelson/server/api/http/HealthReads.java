@@ -5,7 +5,7 @@ import dev.keelson.api.etcdserverpb.AlarmType;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.cluster.NotReadyReason;
-import dev.keelson.server.replication.replica.Damage;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.Replica;
@@ -108,10 +108,10 @@ public final class HealthReads {
       view.range(QUERY);
       return Optional.empty();
     } catch (RuntimeException e) {
-      if (Damage.isShownBy(e)) {
-        failure.memberFailed(Thread.currentThread().getName(), e);
+      if (StorageError.concernsMember(e)) {
+        failure.callFailed(e);
       }
-      return Optional.of(Damage.errorOf(e).message());
+      return Optional.of(StorageError.of(e).callError().message());
     }
   }
 }

@@ -57,7 +57,7 @@ public final class InspectCalls implements AutoCloseable {
         Thread.ofPlatform()
             .daemon()
             .name("keelson-inspect")
-            .uncaughtExceptionHandler((failed, bug) -> failure.memberFailed(failed.getName(), bug));
+            .uncaughtExceptionHandler((unused, bug) -> failure.callFailed(bug));
     this.thread =
         new ThreadPoolExecutor(
             1,

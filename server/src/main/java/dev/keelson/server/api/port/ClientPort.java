@@ -62,7 +62,7 @@ public final class ClientPort implements AutoCloseable {
       throws IOException {
     var budget = config.budget();
     var failure = dependencies.failure();
-    UncaughtExceptionHandler bugs = (thread, bug) -> failure.memberFailed(thread.getName(), bug);
+    UncaughtExceptionHandler bugs = (unused, bug) -> failure.callFailed(bug);
     var loops = EventLoops.start(config.eventLoopThreads(), bugs);
     var readPool =
         new ReadPool(
@@ -98,7 +98,7 @@ public final class ClientPort implements AutoCloseable {
         lookMillis,
         () -> {
           streams.look();
-          if (dependencies.quota().isAside()) {
+          if (dependencies.quota().isSuspended()) {
             streams.endFollowers();
           }
           shed.poll();

@@ -16,6 +16,7 @@ import dev.keelson.server.api.inspect.LeasesCall;
 import dev.keelson.server.api.inspect.RightsCall;
 import dev.keelson.server.api.inspect.UsageService;
 import dev.keelson.server.backup.ReadRate;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.config.ServerConfig;
 import io.grpc.MethodDescriptor;
 import java.util.Collection;
@@ -146,7 +147,15 @@ public final class ClientServices implements AutoCloseable {
         new WatchService(
                 member.watch(), headers, fragmentBytes, access, memoryBudget.streaming(), rates)
             .methods(),
-        new HealthService(() -> member.monitoring().standstill().get().isEmpty()).methods());
+        new HealthService(
+                () ->
+                    member
+                        .monitoring()
+                        .standstill()
+                        .get()
+                        .map(NotReadyReason::servesReads)
+                        .orElse(true))
+            .methods());
   }
 
   private static MaintenanceService maintenance(

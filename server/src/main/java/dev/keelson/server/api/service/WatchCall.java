@@ -11,6 +11,7 @@ import dev.keelson.server.api.call.Permit;
 import dev.keelson.server.api.call.StreamReceiver;
 import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.api.service.LargeRevisionReader.Page;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.server.state.auth.Client;
@@ -243,6 +244,17 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
     sink.resume(() -> sink.fail(StatusCode.UNAVAILABLE, EVICTED));
   }
 
+  @Override
+  public void failed(RuntimeException cause) {
+    sink.resume(() -> readFailed(StorageError.of(cause).callError()));
+  }
+
+  /** Clients resume a watch on another member after UNAVAILABLE. */
+  private void readFailed(EtcdError error) {
+    sink.fail(
+        error == EtcdError.MEMBER_CORRUPT ? StatusCode.UNAVAILABLE : error.code(), error.message());
+  }
+
   private void takeTurns() {
     announced.set(false); // before looking: what comes from now on is announced anew
     for (var turn = turns.poll(); turn != null; turn = turns.poll()) {
@@ -283,7 +295,7 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
     if (large != null) {
       if (!readsPage) {
         readsPage = true;
-        sink.readResponse(large.nextPage(), this::take, sink::fail);
+        sink.readResponse(large.nextPage(), this::take, this::readFailed);
       }
       return;
     }

@@ -2,6 +2,7 @@ package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.NotReadyReason;
+import dev.keelson.server.health.Condition;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,9 @@ final class Availability {
     if (!hasQuorum() && cluster.probes().allMatch(Waiting::waitsForQuorum)) {
       found.add(noQuorum());
     }
+    cluster.members().stream()
+        .filter(member -> member.has(Condition.CANNOT_COMMIT))
+        .forEach(leader -> found.add(cannotCommit(leader)));
     for (var member : cluster.members()) {
       if (isSeenByPeers(member)) {
         found.add(unreachableFromHere(member));
@@ -49,16 +53,33 @@ final class Availability {
     return member.probe().filter(probe -> probe.responds() && !probe.isWaiting()).isPresent();
   }
 
+  private Finding cannotCommit(ExaminedMember leader) {
+    return new Finding(
+        Level.ACT_NOW,
+        Finding.CLUSTER,
+        "cannot commit, and writes fail: its leader %s lacks a majority that stores them%s"
+            .formatted(leader.name(), stalledWals()),
+        NotReadyReason.Code.CANNOT_COMMIT.advice().orElseThrow());
+  }
+
+  private String stalledWals() {
+    String names = Words.names(voters().filter(member -> member.has(Condition.WAL_STALLED)));
+    return names.isEmpty() ? "" : "; the WAL disk is stalled on " + names;
+  }
+
   private Finding noQuorum() {
     var running = voters().filter(Availability::onlyLacksLeader).toList();
     if (running.size() >= quorum) {
       return new Finding(
           Level.ACT_NOW,
           Finding.CLUSTER,
-          "has no leader although %s are running, and writes fail"
-              .formatted(Words.names(running.stream())),
-          "If an election is in progress, run doctor again. Otherwise restore connectivity between"
-              + " the peer URLs, and check the server logs for refused peers.");
+          "has no leader although %s are running, and writes fail%s"
+              .formatted(Words.names(running.stream()), stalledWals()),
+          stalledWals().isEmpty()
+              ? "If an election is in progress, run doctor again. Otherwise restore connectivity"
+                  + " between the peer URLs, and check the server logs for refused peers."
+              : "A member cannot vote while its WAL disk is stalled. Check that disk, and start any"
+                  + " member that is down.");
     }
     return new Finding(
         Level.ACT_NOW,
@@ -112,7 +133,8 @@ final class Availability {
 
   private Finding absent(ExaminedMember member) {
     boolean isUrgent = member.votes() && serving <= quorum;
-    String risk = isUrgent && hasQuorum() ? " One more failure will stop writes." : "";
+    boolean commits = hasQuorum() && voters().noneMatch(one -> one.has(Condition.CANNOT_COMMIT));
+    String risk = isUrgent && commits ? " One more failure will stop writes." : "";
     var finding = explain(member, isUrgent ? Level.ACT_NOW : Level.WARNING);
     return new Finding(finding.level(), member.name(), finding.problem(), finding.advice() + risk);
   }

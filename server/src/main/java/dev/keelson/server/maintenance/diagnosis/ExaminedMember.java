@@ -1,6 +1,7 @@
 package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.api.etcdserverpb.Member;
+import dev.keelson.server.health.Condition;
 import java.util.Optional;
 
 /**
@@ -26,6 +27,12 @@ public record ExaminedMember(Member member, Optional<Probe> probe) {
 
   MetricsPage metrics() {
     return probe.map(Probe::metrics).orElse(MetricsPage.EMPTY);
+  }
+
+  /** False for etcd, and for releases that do not report conditions. */
+  boolean has(Condition condition) {
+    return metrics().named("keelson_member_condition").stream()
+        .anyMatch(sample -> sample.value() > 0 && sample.label("condition").equals(condition.id()));
   }
 
   boolean votes() {

@@ -69,7 +69,10 @@ final class MemberChecks {
           Level.ACT_NOW,
           "has a stalled thread",
           NotReadyReason.Code.STALLED.advice().orElseThrow());
-    } else if (probe.serves() && !unhealthy.isEmpty() && !probe.pages().sheds()) {
+    } else if (probe.serves()
+        && !unhealthy.isEmpty()
+        && !probe.pages().sheds()
+        && probe.pages().health().waitsFor().filter(NotReadyReason::servesReads).isEmpty()) {
       find(Level.ACT_NOW, "fails its health check: " + unhealthy, "Check its server log.");
     }
     // A learner refuses to authenticate users, so it cannot return its status to them.

@@ -47,11 +47,11 @@ public record Probe(
           || metrics.values("keelson_member_shedding").sum() > 0;
     }
 
-    /** Whether it is not part of its cluster. A member that sheds its clients still is. */
+    /** Whether it is not part of its cluster. One that sheds its clients, or leads, still is. */
     public boolean isWaiting() {
       return health
           .waitsFor()
-          .filter(one -> one.code() != NotReadyReason.Code.SHEDDING)
+          .filter(one -> one.code() != NotReadyReason.Code.SHEDDING && !one.servesReads())
           .isPresent();
     }
   }

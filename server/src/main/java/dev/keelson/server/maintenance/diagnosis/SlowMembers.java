@@ -1,6 +1,7 @@
 package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.server.cluster.NotReadyReason;
+import dev.keelson.server.health.Condition;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,10 @@ final class SlowMembers {
     String figures =
         lag.map(one -> ": its lag is " + compare(one, lags, SlowMembers::seconds)).orElse("")
             + syncText.map("; "::concat).orElse("");
+    if (member.has(Condition.DISK_LOW)) {
+      // A suspended member lags by design, and has its own finding.
+      return member.probe().filter(probe -> !probe.isWaiting()).map(unused -> lowOnDiskSpace(name));
+    }
     if (member.sheds()) {
       boolean isBehind = lag.filter(one -> one.seconds < STILL_BEHIND_SECONDS).isEmpty();
       return Optional.of(
@@ -90,7 +95,9 @@ final class SlowMembers {
           new Finding(
               Level.WARNING,
               name,
-              "does not keep up" + figures,
+              "does not keep up"
+                  + figures
+                  + (member.has(Condition.WAL_STALLED) ? "; its WAL disk is stalled" : ""),
               "If it has just started, wait. Otherwise check its disk latency, CPU load and"
                   + " network."));
     }
@@ -102,6 +109,15 @@ final class SlowMembers {
                 "has a slow disk: " + text,
                 "Move other programs off this disk. Or stop the member, move the files of its WAL"
                     + " (member/wal by default) to a faster disk, and start it with --wal-dir."));
+  }
+
+  private static Finding lowOnDiskSpace(String name) {
+    return new Finding(
+        Level.ACT_NOW,
+        name,
+        "is low on disk space, and keeps replicating while the cluster needs it",
+        "Delete other files on its disk, or enlarge the disk. If another member is down or stalled,"
+            + " restore it, so that this one can suspend replication.");
   }
 
   private Stream<Finding> ofAll() {

@@ -1,5 +1,7 @@
 package dev.keelson.server.maintenance.scrub;
 
+import dev.keelson.server.health.DamageFoundException;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.storage.mvcc.ContentAudit;
 import dev.keelson.storage.mvcc.engine.EngineException;
@@ -57,7 +59,9 @@ final class ScrubPass implements AutoCloseable {
     } catch (WalException e) {
       throw new DamageFoundException(String.valueOf(e.getMessage()), e);
     } catch (EngineException e) {
-      throw e.isDamage() ? new DamageFoundException(String.valueOf(e.getMessage()), e) : e;
+      throw StorageError.of(e) == StorageError.CORRUPT
+          ? new DamageFoundException(String.valueOf(e.getMessage()), e)
+          : e;
     }
     return readContent();
   }

@@ -3,6 +3,7 @@ package dev.keelson.server.maintenance.space;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
+import dev.keelson.server.health.MemberHealth.DiskLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;
@@ -31,6 +32,7 @@ public final class DiskWatch extends ReportingRound implements AutoCloseable {
   private final SpaceGuard guard;
   private final Worker worker;
   private boolean low;
+  private boolean critical;
 
   /**
    * A watch, not started yet.
@@ -77,13 +79,20 @@ public final class DiskWatch extends ReportingRound implements AutoCloseable {
         log.warn("disk space is {} {}", now ? "low" : "sufficient again", volumes);
       }
       low = now;
+      critical = volumes.stream().anyMatch(DiskWatch::isCritical);
       files.verifyPins();
     } catch (Disk.DirectoryReplacedException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     } catch (IOException e) {
       log.warn("failed to read the free disk space reason={}", e.toString());
     }
-    guard.diskIs(low);
+    guard.diskIs(critical ? DiskLevel.CRITICAL : low ? DiskLevel.LOW : DiskLevel.ENOUGH);
+  }
+
+  /** Half of a large reserve is left. A small one cannot be shared. */
+  private static boolean isCritical(DiskSpace.Volume volume) {
+    long reserve = reserveBytes(volume.totalBytes());
+    return volume.usableBytes() < Math.min(reserve, Math.max(MIN_RESERVE_BYTES, reserve / 2));
   }
 
   /** Each by its own size: a small disk for the log is not low from the beginning. */

@@ -5,7 +5,8 @@ import dev.keelson.api.command.Command;
 import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.etcdserverpb.AlarmRequest;
 import dev.keelson.api.etcdserverpb.AlarmType;
-import dev.keelson.server.maintenance.space.OtherMembers.Room;
+import dev.keelson.server.health.MemberHealth;
+import dev.keelson.server.health.MemberHealth.DiskLevel;
 import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.Replica;
@@ -14,25 +15,19 @@ import dev.keelson.server.state.apply.Quota;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this member within the quota and the free space of its disk (Q2). A member whose disk is
- * low stands aside while a majority of the others has room; otherwise it raises the alarm NOSPACE,
- * as at the end of the quota. The alarm ends by itself once there has been room for a while.
- * Thread-safe, but for {@link #diskIs}.
+ * Keeps this member within its quota, and raises the alarm NOSPACE at the end of the quota or when
+ * the health policy refuses writes (Q2). It disarms the alarm once there has been space for a
+ * while. Thread-safe, except for {@link #diskIs}.
  */
 public final class SpaceGuard implements Quota {
   private static final Logger log = LoggerFactory.getLogger(SpaceGuard.class);
-
-  /** Members on one disk have all told that it is low by then. */
-  private static final int LOOKS_BEFORE_ASIDE = 3;
-
-  /** So many looks may pass while it is not known how the others stand, as after a restart. */
-  private static final int LOOKS_IN_DOUBT = 10;
 
   /** So many looks in a row must find room before an alarm ends. */
   private static final int ROOMY_LOOKS = 30;
@@ -45,26 +40,21 @@ public final class SpaceGuard implements Quota {
   private final LongSupplier storedBytes;
   private final Supplier<List<AlarmMember>> alarms;
   private final Replica replica;
-  private final OtherMembers others;
+  private final MemberHealth health;
+  private final LongPredicate speaksFor;
 
   /** The latest attempt to raise the alarm: whether it came about, once that is known. */
   private final AtomicReference<CompletableFuture<Boolean>> raising =
       new AtomicReference<>(CompletableFuture.completedFuture(true));
 
-  private int sparedLooks;
-  private int looksInDoubt;
   private int roomyLooks;
-
-  /** Whether the disk is low, and the others cannot do without this member. */
-  private volatile boolean isShort;
-
-  private volatile boolean isAside;
 
   /**
    * A guard that assumes free space until {@code DiskWatch} reports otherwise.
    *
    * @param storedBytes what the store takes by its own exact count
    * @param alarms the raised ones
+   * @param speaksFor whether this member may disarm the alarm of another one
    */
   public SpaceGuard(
       long memberId,
@@ -72,18 +62,20 @@ public final class SpaceGuard implements Quota {
       LongSupplier storedBytes,
       Supplier<List<AlarmMember>> alarms,
       Replica replica,
-      OtherMembers others) {
+      MemberHealth health,
+      LongPredicate speaksFor) {
     this.memberId = memberId;
     this.rule = rule;
     this.storedBytes = storedBytes;
     this.alarms = alarms;
     this.replica = replica;
-    this.others = others;
+    this.health = health;
+    this.speaksFor = speaksFor;
   }
 
   @Override
   public boolean admits(long charge) {
-    if (charge == 0 || (!isShort && storedBytes.getAsLong() + charge < rule.limitBytes())) {
+    if (charge == 0 || (!refusesWrites() && storedBytes.getAsLong() + charge < rule.limitBytes())) {
       return true;
     }
     raise();
@@ -101,42 +93,22 @@ public final class SpaceGuard implements Quota {
   }
 
   @Override
-  public boolean isAside() {
-    return isAside;
+  public boolean isSuspended() {
+    return health.decision().space().isSuspended();
   }
 
-  /** Hears how the disk stands, once a second; a member without clients raises its alarm here. */
-  void diskIs(boolean low) {
-    others.tell(low);
-    var room = low ? others.room() : Room.ENOUGH;
-    looksInDoubt = room == Room.UNKNOWN ? looksInDoubt + 1 : 0;
-    isShort =
-        switch (room) {
-          case ENOUGH -> false;
-          case TOO_LITTLE -> true;
-          case UNKNOWN -> isShort || looksInDoubt > LOOKS_IN_DOUBT;
-        };
+  private boolean refusesWrites() {
+    return health.decision().space().refusesWrites();
+  }
+
+  /** Called once a second. A member without clients raises its alarm here. */
+  void diskIs(DiskLevel level) {
+    health.diskIs(level, isRaised(memberId));
     long stored = storedBytes.getAsLong();
-    if (isShort || stored >= rule.limitBytes()) {
+    if (refusesWrites() || stored >= rule.limitBytes()) {
       raise();
     }
-    // An alarm of this member could not end while it stands aside.
-    boolean isSpared = low && room == Room.ENOUGH && !isRaised(memberId);
-    sparedLooks = isSpared ? sparedLooks + 1 : 0;
-    stand(sparedLooks > LOOKS_BEFORE_ASIDE);
-    endAlarms(!isShort && stored < rule.limitBytes() - rule.limitBytes() / SLACK);
-  }
-
-  private void stand(boolean aside) {
-    boolean before = isAside;
-    isAside = others.standAside(aside);
-    if (isAside && !before) {
-      log.warn(
-          "replication suspended: this member is low on disk space, and a majority can"
-              + " continue without it");
-    } else if (before && !isAside) {
-      log.info("replication resumed on this member");
-    }
+    endAlarms(!refusesWrites() && stored < rule.limitBytes() - rule.limitBytes() / SLACK);
   }
 
   private void endAlarms(boolean isRoomy) {
@@ -147,8 +119,7 @@ public final class SpaceGuard implements Quota {
     roomyLooks = 0;
     for (var alarm : alarms.get()) {
       long member = alarm.getMemberID();
-      if (alarm.getAlarm() == AlarmType.NOSPACE
-          && (member == memberId || others.speaksFor(member))) {
+      if (alarm.getAlarm() == AlarmType.NOSPACE && (member == memberId || speaksFor.test(member))) {
         log.info(
             "space is available again: disarming alarm NOSPACE member={}",
             Long.toHexString(member));
@@ -168,7 +139,7 @@ public final class SpaceGuard implements Quota {
         "raising alarm NOSPACE stored={} quota={} disk_low={}",
         storedBytes.getAsLong(),
         rule.reportedBytes(),
-        isShort);
+        refusesWrites());
     propose(
         AlarmRequest.AlarmAction.ACTIVATE,
         memberId,

@@ -1,5 +1,7 @@
 package dev.keelson.server.observability.metrics;
 
+import dev.keelson.server.health.Condition;
+import dev.keelson.server.health.MemberHealth;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
@@ -45,15 +47,7 @@ record StageMeters(MetricSources sources) {
         "keelson_state_differences_total",
         "Number of reported state hashes that differed from this member's hash.",
         comparison::different);
-    var shedding = stages.replica().shedding();
-    families.gauge(
-        "keelson_member_shedding",
-        "1 while this member sends its clients to other members because it has fallen behind.",
-        () -> shedding.reason().isPresent() ? 1 : 0);
-    families.gauge(
-        "keelson_member_lag_seconds",
-        "Time for which this member's WAL has not synced, or its store has been behind.",
-        shedding::lagSeconds);
+    registerHealth(families, inbox.memberHealth());
     families.gauge(
         "keelson_wal_recent_latency_seconds",
         "Median time until the last nine sampled WAL appends were durable.",
@@ -69,6 +63,36 @@ record StageMeters(MetricSources sources) {
     Gauge.builder("keelson.apply.backlog", () -> behind())
         .description("Number of entries that are committed but not yet applied.")
         .register(registry);
+  }
+
+  private static void registerHealth(MetricFamilies families, MemberHealth health) {
+    families.gauge(
+        "keelson_member_shedding",
+        "1 while this member sends its clients to other members because it has fallen behind.",
+        () -> health.decision().isShedding() ? 1 : 0);
+    families.gauges(
+        "keelson_member_condition",
+        "1 for each condition that this member reports to its peers and the health policy.",
+        List.of("condition"),
+        sink -> {
+          var present = health.decision().conditions();
+          for (var condition : Condition.values()) {
+            sink.value(present.contains(condition) ? 1 : 0, condition.id());
+          }
+        });
+    families.gauges(
+        "keelson_member_not_ready",
+        "1 while this member is not ready, with the code that /health reports; otherwise 0.",
+        List.of("code"),
+        sink ->
+            health
+                .notReady()
+                .ifPresentOrElse(
+                    reason -> sink.value(1, reason.code().id()), () -> sink.value(0, "")));
+    families.gauge(
+        "keelson_member_lag_seconds",
+        "Time for which this member's WAL has not synced, or its store has been behind.",
+        () -> health.decision().progress().lag() / 1e3);
   }
 
   private static void queue(MeterRegistry registry, String stage, Supplier<Number> depth) {

@@ -12,6 +12,7 @@ import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.usage.Forecast;
 import dev.keelson.server.cluster.Member;
+import dev.keelson.server.health.Condition;
 import dev.keelson.server.maintenance.diagnosis.Diagnosis;
 import dev.keelson.server.maintenance.diagnosis.Failure;
 import dev.keelson.server.maintenance.diagnosis.Growth;
@@ -161,6 +162,10 @@ final class ClusterPicture {
     };
   }
 
+  private static boolean has(MemberReport report, Condition condition) {
+    return report.getState().getConditionsList().contains(condition.id());
+  }
+
   private Verdict verdict(boolean isImpaired) {
     var voters = members.stream().filter(heard -> !heard.member.learner()).toList();
     int responding =
@@ -171,6 +176,12 @@ final class ClusterPicture {
     int serving = (int) voters.stream().filter(this::serves).count();
     int spare = serving - (voters.size() / 2 + 1);
     var verdict = Verdict.newBuilder().setVoters(voters.size()).setVotersResponding(responding);
+    if (has(viewpoint, Condition.CANNOT_COMMIT)) {
+      return verdict
+          .setState(Verdict.State.NO_QUORUM)
+          .setSummary("Not accepting writes: the leader cannot commit")
+          .build();
+    }
     if (leader == 0 || spare < 0) {
       return verdict
           .setState(Verdict.State.NO_QUORUM)
@@ -178,6 +189,16 @@ final class ClusterPicture {
               responding > voters.size() / 2 ? "Not serving: no leader" : "Not serving: no quorum")
           .build();
     }
+    // Such a member serves clients, but cannot complete a majority.
+    int stalled =
+        (int)
+            voters.stream()
+                .filter(this::serves)
+                .filter(
+                    heard ->
+                        heard.report.filter(one -> has(one, Condition.WAL_STALLED)).isPresent())
+                .count();
+    spare = Math.max(0, spare - stalled);
     verdict.setFailuresTolerated(spare);
     // With a leader, the only errors are alarms.
     if (statusOf(own).getErrorsCount() > 0) {
@@ -186,7 +207,7 @@ final class ClusterPicture {
           .setSummary("Refusing writes because of an alarm")
           .build();
     }
-    boolean degraded = serving < voters.size() || isImpaired;
+    boolean degraded = serving - stalled < voters.size() || isImpaired;
     return verdict
         .setState(degraded ? Verdict.State.DEGRADED : Verdict.State.HEALTHY)
         .setSummary(
@@ -269,6 +290,9 @@ final class ClusterPicture {
     var state = report.getState();
     return report.getLinksMap().keySet().stream()
             .map(peer -> "etcd_network_active_peers{Remote=\"%x\"} 1\n".formatted(peer))
+            .collect(Collectors.joining())
+        + state.getConditionsList().stream()
+            .map("keelson_member_condition{condition=\"%s\"} 1\n"::formatted)
             .collect(Collectors.joining())
         + """
         keelson_member_shedding %s

@@ -11,6 +11,7 @@ import dev.keelson.server.backup.Backups;
 import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.version.BuildVersion;
 import dev.keelson.server.config.HttpPolicy;
+import dev.keelson.server.health.Condition;
 import dev.keelson.server.observability.metrics.MetricSources;
 
 /** Samples this member once a second, and reports its state. Confined to one thread. */
@@ -54,7 +55,10 @@ final class MemberReporter {
     var notReady = sources.unhealthy().get();
     var report =
         MemberReport.newBuilder()
-            .setState(state(request).setStatus(status))
+            .setState(
+                state(request)
+                    .setStatus(status)
+                    .setNotReady(notReady.map(NotReadyReason::healthText).orElse("")))
             .setNowMillis(now)
             .setLeaderSinceMillis(events.leaderSinceMillis())
             .setMetrics(text.orElse(""))
@@ -77,14 +81,15 @@ final class MemberReporter {
       var current = BuildVersion.current();
       build = "%s (%s)".formatted(current.version(), current.commit());
     }
-    var shedding = member.stages().replica().shedding();
+    var decision = member.stages().inbox().memberHealth().decision();
     var state =
         MemberState.newBuilder()
             .setVersion(build)
             .setStartedMillis(startedMillis)
             .setWalSyncMicros(Math.round(member.stages().inbox().walLatencySeconds() * 1e6))
-            .setLagMillis(Math.round(shedding.lagSeconds() * 1e3))
-            .setShedding(shedding.reason().isPresent())
+            .setLagMillis(decision.progress().lag())
+            .setShedding(decision.isShedding())
+            .addAllConditions(decision.conditions().stream().sorted().map(Condition::id).toList())
             .addAllEvents(events.events());
     volume
         .get()

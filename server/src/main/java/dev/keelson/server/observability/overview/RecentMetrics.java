@@ -21,12 +21,12 @@ final class RecentMetrics {
   private static final long WAIT_MILLIS = 300;
 
   /**
-   * Without connections, lag, shedding and WAL latency, which each report has up to date, and the
-   * timeline, which has its own view.
+   * Without connections, lag, shedding, conditions and WAL latency, which each report has up to
+   * date, and the timeline, which has its own view.
    */
   private static final Pattern WANTED =
       Pattern.compile(
-          "(?!etcd_network_|keelson_(member_lag|member_shedding|wal_recent|backup_timeline)"
+          "(?!etcd_network_|keelson_(member_(lag|shedding|condition)|wal_recent|backup_timeline)"
               + "|\\w+_bucket\\{)(keelson|etcd|process)_");
 
   private final HttpEndpoint endpoint;

@@ -7,8 +7,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Says that this member has known no leader for a while, and again now and then as long as it
- * lasts; but not while it stands aside, as the others may well have one. Owned by the replica
- * thread.
+ * lasts; but not while it has suspended replication, as the others may well have one. Owned by the
+ * replica thread.
  */
 final class LeaderlessLog {
   private static final Logger log = LoggerFactory.getLogger(LeaderlessLog.class);
@@ -19,19 +19,19 @@ final class LeaderlessLog {
   private static final int PATIENCE = 3;
 
   private final long patienceNanos;
-  private final BooleanSupplier isAside;
+  private final BooleanSupplier isSuspended;
   private boolean leaderless;
   private long sinceNanos;
   private long sayNanos;
 
-  LeaderlessLog(long electionNanos, BooleanSupplier isAside) {
+  LeaderlessLog(long electionNanos, BooleanSupplier isSuspended) {
     this.patienceNanos = PATIENCE * electionNanos;
-    this.isAside = isAside;
+    this.isSuspended = isSuspended;
   }
 
   /** Whether this tick has logged it. */
   boolean tick(RaftStatus status, long nowNanos) {
-    if (status.hasLeader() || isAside.getAsBoolean()) {
+    if (status.hasLeader() || isSuspended.getAsBoolean()) {
       leaderless = false;
       return false;
     }

@@ -16,6 +16,7 @@ import dev.keelson.raft.SnapshotDescriptor;
 import dev.keelson.raft.membership.Configuration;
 import dev.keelson.raft.membership.MembershipChange;
 import dev.keelson.server.cluster.version.CommandEnvelope;
+import dev.keelson.server.health.MemberHealth;
 import dev.keelson.server.replication.transport.PeerListener;
 import dev.keelson.server.state.apply.ApplyResult;
 import java.io.IOException;
@@ -50,12 +51,10 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
   final DurabilityGate gate;
   final Clock clock;
   final WalLatency walLatency;
+  final MemberHealth health;
 
   /** Set by a serializable read, and cleared by the loop. */
   volatile boolean hadSerializableRead;
-
-  volatile boolean shedding;
-  volatile boolean cutOff;
 
   private final AtomicLong nextRequestId;
   private volatile RaftStatus status;
@@ -78,6 +77,7 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
       ReplicaLimits limits,
       PendingProposals pending,
       DurabilityGate gate,
+      MemberHealth health,
       Clock clock,
       long firstRequestId) {
     this.worker = worker;
@@ -86,6 +86,7 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
     this.limits = limits;
     this.pending = pending;
     this.gate = gate;
+    this.health = health;
     this.clock = clock;
     this.walLatency = new WalLatency(clock);
     this.nextRequestId = new AtomicLong(firstRequestId);
@@ -169,12 +170,12 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
 
   @Override
   public boolean isShedding() {
-    return shedding;
+    return health.decision().isShedding();
   }
 
   @Override
   public boolean isCutOff() {
-    return cutOff;
+    return health.decision().shedding().isCutOff();
   }
 
   @Override
@@ -182,6 +183,10 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
     if (!hadSerializableRead) { // most reads then share the cache line
       hadSerializableRead = true;
     }
+  }
+
+  public MemberHealth memberHealth() {
+    return health;
   }
 
   /** The median time until recent WAL appends were durable. */

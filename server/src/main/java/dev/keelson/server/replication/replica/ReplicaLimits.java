@@ -1,5 +1,7 @@
 package dev.keelson.server.replication.replica;
 
+import dev.keelson.server.health.HealthPolicy;
+
 /**
  * The loop's bounds.
  *
@@ -12,7 +14,7 @@ package dev.keelson.server.replication.replica;
  * @param maxQueuedReads reads that wait for the loop
  * @param maxQueuedMessages peers' messages that wait for the loop; the oldest stay, Raft copes with
  *     the loss of the others
- * @param shedsClients see {@link Shedding}
+ * @param shedsClients see {@link HealthPolicy}
  */
 public record ReplicaLimits(
     long tickNanos,
@@ -26,6 +28,10 @@ public record ReplicaLimits(
 
   public long electionNanos() {
     return tickNanos * electionTicks;
+  }
+
+  HealthPolicy healthPolicy() {
+    return new HealthPolicy(tickNanos / 1_000_000, electionNanos() / 1_000_000, shedsClients);
   }
 
   public ReplicaLimits withShedding(boolean sheds) {

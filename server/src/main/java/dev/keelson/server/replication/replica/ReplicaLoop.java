@@ -12,6 +12,8 @@ import dev.keelson.raft.Output;
 import dev.keelson.raft.Proposal;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.raft.membership.MembershipChange;
+import dev.keelson.server.health.HealthMonitor;
+import dev.keelson.server.health.Stages;
 import dev.keelson.server.replication.transport.PeerTransport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,9 +33,6 @@ public final class ReplicaLoop implements AutoCloseable {
 
   /** As in one append of the node. */
   private static final long MAX_APPEND_BYTES = 1L << 20;
-
-  /** Election timeouts that a leader may go on without applying anything. */
-  private static final int APPLY_PATIENCE = 10;
 
   /** Election timeouts for which a serializable read keeps commit notices prompt. */
   private static final int SERIALIZABLE_READ_MEMORY = 60;
@@ -56,9 +55,7 @@ public final class ReplicaLoop implements AutoCloseable {
   private final ReplicaMeasures measures = new ReplicaMeasures();
   private final PendingReads reads = new PendingReads(measures);
   private final HeldProposals held;
-  private final LogStall stall;
-  private final ApplyStall applyStall;
-  private final Shedding shedding;
+  private final HealthMonitor health;
   private final LeaderlessLog leaderless;
   private final TickSource ticks;
   private final LogRelease logRelease;
@@ -102,20 +99,22 @@ public final class ReplicaLoop implements AutoCloseable {
     this.appliedSeen = status.appliedIndex();
     this.handedToApply = appliedSeen;
     this.held = new HeldProposals(pending, 2 * limits.electionNanos(), 3 * limits.electionNanos());
-    this.stall = new LogStall(limits.electionNanos());
-    this.applyStall = new ApplyStall(APPLY_PATIENCE * limits.electionTicks());
-    this.leaderless = new LeaderlessLog(limits.electionNanos(), transport::isAside);
-    this.shedding = new Shedding(limits, transport);
+    this.health =
+        new HealthMonitor(
+            limits.healthPolicy(),
+            inbox.health,
+            transport,
+            inbox.walLatency::medianNanos,
+            this::step);
+    this.leaderless =
+        new LeaderlessLog(
+            limits.electionNanos(), () -> inbox.health.decision().space().isSuspended());
     this.ticks = new TickSource(limits, clock.nanoTime());
     this.logRelease = new LogRelease(log, retention);
   }
 
   public ReplicaMeasures measures() {
     return measures;
-  }
-
-  public Shedding shedding() {
-    return shedding;
   }
 
   public void start() {
@@ -276,7 +275,7 @@ public final class ReplicaLoop implements AutoCloseable {
     pending.expire(nowNanos);
     reads.expire(nowNanos);
     boolean led = status.isLeader();
-    step(new Input.StepDown());
+    health.resumedAfterPause();
     if (led) {
       reads.failAll(EtcdError.LEADER_CHANGED);
     } else {
@@ -311,25 +310,14 @@ public final class ReplicaLoop implements AutoCloseable {
   }
 
   private void tick(long nowNanos) {
-    boolean cannotWrite = stall.isStalled(log.busyNanos()) && !shedding.canLeadWithoutWal(status);
-    // Alone it would only elect itself again, at each tick.
-    boolean cannotApply =
-        applyStall.isStalled(handedToApply, appliedSeen, stateMachine.steps())
-            && status.configuration().voters().size() > 1;
-    if ((cannotWrite || cannotApply) && status.isLeader()) {
-      // A leader that cannot write or answer must not go on by its heartbeats (DK-hang).
-      step(new Input.StepDown());
-    }
-    shedding
-        .tick(
-            status,
+    health.tick(
+        status,
+        new Stages(
+            log.busyNanos() / 1_000_000,
+            bytesSinceSync,
+            handedToApply,
             stateMachine.steps(),
-            stateMachine.runningIndex(),
-            inbox.walLatency.medianNanos(),
-            bytesSinceSync)
-        .ifPresent(this::step);
-    inbox.shedding = shedding.reason().isPresent();
-    inbox.cutOff = shedding.isCutOff();
+            stateMachine.runningIndex()));
     if (inbox.hadSerializableRead) {
       inbox.hadSerializableRead = false;
       serializableReadTicks = (long) SERIALIZABLE_READ_MEMORY * limits.electionTicks();
@@ -339,10 +327,10 @@ public final class ReplicaLoop implements AutoCloseable {
     step(new Input.Tick());
     leaderless.tick(status, nowNanos);
     held.tick(nowNanos, status.term(), status.hasLeader());
-    if (!applyStall.isInLongCommand()) { // its client gets the result, however long that takes
+    if (!health.isInLongCommand()) { // its client gets the result, however long that takes
       pending.expire(nowNanos);
     }
-    if (applyStall.isWaiting()) {
+    if (health.isApplyWaiting()) {
       reads.completeEarly(handedToApply, () -> unapplied.stream().flatMap(List::stream).toList());
     }
     reads.expire(nowNanos);

@@ -5,7 +5,7 @@ import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.raft.SnapshotDescriptor;
 import dev.keelson.raft.membership.Configuration;
-import dev.keelson.server.replication.replica.Damage;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.replication.replica.ReplicaInbox;
 import dev.keelson.server.replication.replica.SnapshotShipper;
@@ -142,7 +142,7 @@ public final class OutgoingSnapshots implements SnapshotShipper, AutoCloseable {
       transport.shipSnapshot(peer, order.term, checkpoint, new Shipped(peer, index));
     } catch (IOException | EngineException e) {
       log.error("failed to create a snapshot for peer={}", Long.toHexString(peer), e);
-      if (Damage.isRepairable(e)) {
+      if (StorageError.of(e).isBadFile()) {
         failure.memberFailed("keelson-checkpoint", e);
       }
       // If the store itself has failed, so does this, and the member stops. Otherwise a leader

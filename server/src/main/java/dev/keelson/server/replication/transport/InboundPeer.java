@@ -179,7 +179,7 @@ final class InboundPeer implements FrameHandler {
     if (isRefused(connection, hello)) {
       return;
     }
-    if (context.presence().isAside()) {
+    if (context.presence().isSuspended()) {
       connection.close(
           Cause.SHUT_DOWN, "this member has suspended peer traffic"); // no refusal: try again soon
       return;

@@ -2,7 +2,6 @@ package dev.keelson.server.replication.transport;
 
 import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.peer.PeerQuery;
-import dev.keelson.api.peer.Ping;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
 import dev.keelson.server.cluster.version.ClusterVersion;
@@ -49,20 +48,6 @@ public interface MemberTransport extends PeerTransport, LeaseMessages {
   default OptionalLong epochMillisOf(long peer) {
     return OptionalLong.empty();
   }
-
-  /** How this member is, for peers that ask. */
-  default void conditionIs(Ping.Condition condition) {}
-
-  /** How the peer is, as it told a moment ago; unspecified without a connection. */
-  default Ping.Condition conditionOf(long peer) {
-    return Ping.Condition.CONDITION_UNSPECIFIED;
-  }
-
-  /**
-   * From now on no peer can connect, or all can again. This member still connects to them, and so
-   * hears how they are.
-   */
-  default void standAside(boolean aside) {}
 
   /**
    * A worker for who takes the messages of peers and answers them: as near to the sockets as can

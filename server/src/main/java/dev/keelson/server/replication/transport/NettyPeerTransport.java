@@ -18,6 +18,7 @@ import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.cluster.version.ClusterVersion;
 import dev.keelson.server.datadir.PeerIncarnations;
+import dev.keelson.server.health.Report;
 import dev.keelson.server.support.log.LogLimiter;
 import dev.keelson.storage.snapshot.SnapshotSource;
 import java.io.IOException;
@@ -245,38 +246,23 @@ public final class NettyPeerTransport implements MemberTransport {
   }
 
   @Override
-  public void conditionIs(Ping.Condition condition) {
-    context.presence().conditionIs(condition);
+  public void report(Ping own) {
+    context.presence().report(own);
   }
 
   @Override
-  public Ping.Condition conditionOf(long peer) {
-    return link(peer).map(PeerLink::condition).orElse(Ping.Condition.CONDITION_UNSPECIFIED);
-  }
-
-  @Override
-  public void paceIs(Ping.Pace pace) {
-    context.presence().paceIs(pace);
-  }
-
-  @Override
-  public void askPaces() {
+  public void requestReports() {
     context.onLoop(() -> Arrays.stream(links).forEach(PeerLink::ping));
   }
 
   @Override
-  public Optional<Ping.Pace> paceOf(long peer, long maxAgeNanos) {
-    return link(peer).flatMap(link -> link.pace(maxAgeNanos));
+  public Optional<Report> reportOf(long peer) {
+    return link(peer).flatMap(PeerLink::report);
   }
 
   @Override
-  public boolean isAside() {
-    return context.presence().isAside();
-  }
-
-  @Override
-  public void standAside(boolean aside) {
-    if (context.presence().standAside(aside) && aside) {
+  public void suspendReplication(boolean suspended) {
+    if (context.presence().suspend(suspended) && suspended) {
       context.onLoop(acceptor::dismissAll);
     }
   }

@@ -12,6 +12,7 @@ import dev.keelson.raft.Message;
 import dev.keelson.raft.Proposal;
 import dev.keelson.server.cluster.version.ClusterVersion;
 import dev.keelson.server.cluster.version.Features;
+import dev.keelson.server.health.Report;
 import dev.keelson.server.replication.transport.DisconnectReason.Cause;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -58,7 +59,7 @@ final class PeerLink implements FrameHandler {
   /** What the peer last told of itself on this connection. */
   private final PeerClock peerClock = new PeerClock();
 
-  private volatile Ping lastPong = Ping.getDefaultInstance();
+  private volatile @Nullable Ping lastPong;
 
   /** The newest version that the peer speaks, once it is connected. */
   private volatile int spoken = ClusterVersion.AWAY;
@@ -190,16 +191,11 @@ final class PeerLink implements FrameHandler {
     return ready ? peerClock.at(context.clock().nanoTime()) : OptionalLong.empty();
   }
 
-  /** How the peer is; unspecified without a connection. */
-  Ping.Condition condition() {
-    return ready ? lastPong.getCondition() : Ping.Condition.CONDITION_UNSPECIFIED;
-  }
-
-  /** The age counts from the ping, because the pong may have waited in a socket. */
-  Optional<Ping.Pace> pace(long maxAgeNanos) {
+  /** Empty without a connection, and until the peer has responded on it. */
+  Optional<Report> report() {
     var pong = lastPong;
-    return ready && pong.hasPace() && context.clock().nanoTime() - pong.getStamp() <= maxAgeNanos
-        ? Optional.of(pong.getPace())
+    return ready && pong != null
+        ? Optional.of(new Report(pong, (context.clock().nanoTime() - pong.getStamp()) / 1_000_000))
         : Optional.empty();
   }
 
@@ -396,7 +392,7 @@ final class PeerLink implements FrameHandler {
     forgetQueued(); // what slipped in while the last connection broke
     become(new State.Ready(connection));
     readySinceNanos = context.clock().nanoTime();
-    lastPong = Ping.getDefaultInstance();
+    lastPong = null;
     peerClock.reset();
     spoken = Handshake.spokenBy(welcome.getSpeaks());
     capabilities = welcome.getCapabilities();

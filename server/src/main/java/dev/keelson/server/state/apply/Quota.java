@@ -17,8 +17,8 @@ public interface Quota {
    */
   void whenAlarmStands(Runnable then);
 
-  /** Whether this member takes no part in its cluster because its disk is low. */
-  default boolean isAside() {
+  /** Whether this member has suspended replication because it is low on disk space. */
+  default boolean isSuspended() {
     return false;
   }
 

@@ -4,6 +4,7 @@ import dev.keelson.storage.mvcc.AppliedChange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
 /** Reads a range of history once for all watchers that lag in it. */
@@ -53,24 +54,47 @@ final class HistoryScan {
     lags.sort(Comparator.comparingLong(lag -> lag.reached));
   }
 
-  /** Reads the next changes from the store, and adds to each watcher the events that match. */
+  /**
+   * Reads the next changes from the store, and adds to each watcher the events that match.
+   *
+   * @param failed is called, before a failure is thrown, for each watcher that needs those changes
+   */
   static void ofStore(
-      WatchHistory history, List<Lag> lags, WatchLimits limits, RandomGenerator random) {
+      WatchHistory history,
+      List<Lag> lags,
+      WatchLimits limits,
+      RandomGenerator random,
+      BiConsumer<Watcher, RuntimeException> failed) {
+    HistoryScan scan = null;
     try (var view = history.open()) {
-      var scan = new HistoryScan(lags, view.compactRevision(), limits, random);
-      if (scan.lags.isEmpty()) {
-        return;
-      }
-      try (var changes = view.changes(scan.lags.getFirst().reached, view.revision())) {
-        while (changes.advance()) {
-          if (!scan.moveTo(changes.main())) {
-            return;
-          }
-          scan.offer(new WatchEvent(changes.change(), view));
-        }
-      }
-      scan.endBefore(view.revision() + 1);
+      scan = new HistoryScan(lags, view.compactRevision(), limits, random);
+      scan.read(view);
+    } catch (RuntimeException e) {
+      (scan == null ? lags : scan.begun()).forEach(lag -> failed.accept(lag.watcher, e));
+      throw e;
     }
+  }
+
+  private void read(WatchHistory.View view) {
+    if (lags.isEmpty()) {
+      return;
+    }
+    try (var changes = view.changes(lags.getFirst().reached, view.revision())) {
+      while (changes.advance()) {
+        if (!moveTo(changes.main())) {
+          return;
+        }
+        offer(new WatchEvent(changes.change(), view));
+      }
+    }
+    endBefore(view.revision() + 1);
+  }
+
+  /** The watchers that the scan has reached, or those at its start if it has read nothing. */
+  private List<Lag> begun() {
+    return reached > 0
+        ? lags.subList(0, reached)
+        : lags.stream().filter(lag -> lag.reached == lags.getFirst().reached).toList();
   }
 
   /** The same for watchers whose next changes are in memory. Never reads the store. */

@@ -446,6 +446,21 @@ final class HubState {
     return !stalled.isEmpty();
   }
 
+  /** Ends a stream whose events cannot be read. Its client can resume on another member. */
+  void fail(WatchStream stream, RuntimeException cause) {
+    if (!stream.closed) {
+      close(stream);
+      stream.outlet.failed(cause);
+    }
+  }
+
+  void failStreamsAwaiting(WatchEvent event, RuntimeException cause) {
+    delayed.stream()
+        .filter(stream -> stream.awaits(event))
+        .toList()
+        .forEach(one -> fail(one, cause));
+  }
+
   // Deliveries
 
   boolean hasRoomForProgress(WatchStream stream) {

@@ -3,6 +3,7 @@ package dev.keelson.server.state.watch;
 import dev.keelson.server.support.LargeValueTurn;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Reads on other threads the previous values that were not cached. Their events count as delivered,
@@ -14,18 +15,26 @@ final class PreviousLoader {
   private final WatchLimits limits;
   private final Executor reads;
   private final Runnable loaded;
+  private final Consumer<Consumer<HubState>> post;
   private final AtomicLong queuedBytes = new AtomicLong();
 
   /**
    * Creates a loader for the hub's thread.
    *
    * @param loaded runs on the reading thread after each event
+   * @param post runs a task on the hub's thread
    */
-  PreviousLoader(WatchHistory history, WatchLimits limits, Executor reads, Runnable loaded) {
+  PreviousLoader(
+      WatchHistory history,
+      WatchLimits limits,
+      Executor reads,
+      Runnable loaded,
+      Consumer<Consumer<HubState>> post) {
     this.history = history;
     this.limits = limits;
     this.reads = reads;
     this.loaded = loaded;
+    this.post = post;
   }
 
   /** The queue needs its own limit, because it keeps the events of streams that were closed. */
@@ -70,8 +79,12 @@ final class PreviousLoader {
               var view = history.open()) {
             large.take(bytes);
             event.load(view);
+          } catch (RuntimeException e) {
+            post.accept(hub -> hub.failStreamsAwaiting(event, e));
+            throw e;
+          } finally {
+            queuedBytes.addAndGet(-bytes);
           }
-          queuedBytes.addAndGet(-bytes);
           loaded.run();
         });
   }

@@ -6,6 +6,7 @@ import dev.keelson.machine.time.Clock;
 import dev.keelson.server.state.apply.ChangeListener;
 import dev.keelson.storage.mvcc.AppliedChange;
 import dev.keelson.storage.mvcc.KeyRange;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
@@ -55,6 +56,7 @@ public final class WatchHub implements ChangeListener {
   private final long seed;
   private final long progressPeriodNanos;
   private final HubState state;
+  private final Executor scans;
   private volatile boolean active;
   private volatile boolean memoryFreed;
   private volatile long offered;
@@ -70,7 +72,7 @@ public final class WatchHub implements ChangeListener {
   /**
    * Creates a hub without a thread: its owner calls {@link #turn}.
    *
-   * @param scans runs reads of history, one at a time
+   * @param scans runs reads of history, one at a time. A read that throws has ended its streams
    * @param reads runs reads of previous values, perhaps several at a time
    * @param wakeUp wakes the owner when there is something to do
    * @param seed of all random numbers
@@ -87,6 +89,7 @@ public final class WatchHub implements ChangeListener {
       long progressPeriodNanos) {
     this.limits = limits;
     this.wakeUp = wakeUp;
+    this.scans = scans;
     this.clock = clock;
     this.seed = seed;
     this.progressPeriodNanos = progressPeriodNanos;
@@ -98,7 +101,15 @@ public final class WatchHub implements ChangeListener {
             waitingBytes,
             random.split(),
             new Scans(history, limits, scans, random.split(), random.split()),
-            new PreviousLoader(history, limits, reads, this::loaded));
+            new PreviousLoader(history, limits, reads, this::loaded, this::post));
+  }
+
+  /** The owner of the scans reports what they throw. */
+  private void report(RuntimeException cause) {
+    scans.execute(
+        () -> {
+          throw cause;
+        });
   }
 
   private void loaded() {
@@ -124,7 +135,7 @@ public final class WatchHub implements ChangeListener {
    * @param fromRevision the first one wanted; 0 for changes from now on
    */
   public Watching watch(KeyRange range, long fromRevision, WatchListener listener) {
-    var outlet = new ListenerOutlet(listener);
+    var outlet = new ListenerOutlet(listener, this::report);
     var stream = open(outlet);
     outlet.stream = stream;
     stream.create(new WatchSpec(0, range, fromRevision, WatchSpec.Options.PLAIN));
@@ -333,9 +344,16 @@ public final class WatchHub implements ChangeListener {
     public void scan(List<Lag> lags) {
       executor.execute(
           () -> {
-            HistoryScan.ofStore(history, lags, limits, random);
-            post(hub -> hub.catchUp().finished(lags));
+            try {
+              HistoryScan.ofStore(history, lags, limits, random, this::failed);
+            } finally {
+              post(hub -> hub.catchUp().finished(lags));
+            }
           });
+    }
+
+    private void failed(Watcher watcher, RuntimeException cause) {
+      post(hub -> hub.fail(watcher.stream, cause));
     }
 
     @Override
@@ -349,11 +367,13 @@ public final class WatchHub implements ChangeListener {
     private static final long PAGE_BYTES = 256 << 10;
 
     private final WatchListener listener;
+    private final Consumer<RuntimeException> report;
     private volatile boolean closed;
     private @Nullable WatchStream stream;
 
-    ListenerOutlet(WatchListener listener) {
+    ListenerOutlet(WatchListener listener, Consumer<RuntimeException> report) {
       this.listener = listener;
+      this.report = report;
     }
 
     @Override
@@ -373,6 +393,14 @@ public final class WatchHub implements ChangeListener {
     @Override
     public void evicted() {
       throw new IllegalStateException("an internal watch listener stalled unexpectedly");
+    }
+
+    @Override
+    public void failed(RuntimeException cause) {
+      if (!closed) {
+        closed = true;
+        listener.compacted(0);
+      }
     }
 
     private void send(Delivery delivery) {
@@ -396,6 +424,9 @@ public final class WatchHub implements ChangeListener {
       } catch (RevisionEvents.CompactedException e) {
         closed = true;
         listener.compacted(e.compactRevision());
+      } catch (EngineException e) {
+        failed(e);
+        report.accept(e);
       }
     }
 

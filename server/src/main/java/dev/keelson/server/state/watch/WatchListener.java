@@ -8,7 +8,7 @@ public interface WatchListener {
   /** Changes in order, each once. Only a very large revision takes several calls. */
   void changed(List<Change> changes);
 
-  /** The next revision was compacted; no more changes follow. */
+  /** The next revision was compacted, or cannot be read (0); no more changes follow. */
   void compacted(long compactRevision);
 
   /** Too many watchers exist; no changes follow. */

@@ -23,6 +23,9 @@ public interface WatchOutlet {
    */
   void evicted();
 
+  /** The hub has closed the stream, because it failed to read events from the store. */
+  void failed(RuntimeException cause);
+
   /** Why the client may no longer read these keys. Asked before each delivery of events (W7). */
   default Optional<EtcdError> refusal(KeyRange range) {
     return Optional.empty();

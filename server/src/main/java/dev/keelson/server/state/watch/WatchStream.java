@@ -159,6 +159,10 @@ public final class WatchStream {
     loading.add(event);
   }
 
+  boolean awaits(WatchEvent event) {
+    return delayed.stream().anyMatch(one -> one.loading.contains(event));
+  }
+
   /** Ends the present turn; see {@link #deliverReady}. */
   boolean endTurn() {
     var ended = new Turn(turn, handled, loading);

@@ -13,11 +13,14 @@ import java.util.function.BiConsumer;
  * lagging watchers, and "keelson-previous-N" read previous values.
  */
 public final class WatchWorkers implements AutoCloseable {
+  /** Reported as the worker if a read has failed, and has ended only its streams. */
+  public static final String FAILED_READ = "watch-read";
+
   private static final String OWNER = "keelson-watch";
   private static final String READER = "keelson-watch-history";
   private static final String PREVIOUS = "keelson-previous-";
 
-  /** Holds one scan at most. */
+  /** Holds one scan at most, and the failures of the hub's own reads. */
   private final ConcurrentLinkedQueue<Runnable> scans = new ConcurrentLinkedQueue<>();
 
   private final BiConsumer<String, Throwable> failed;
@@ -49,8 +52,8 @@ public final class WatchWorkers implements AutoCloseable {
         new WatchHub(
             history,
             limits,
-            this::scan,
-            reads,
+            read -> scan(reporting(read)),
+            read -> reads.execute(reporting(read)),
             owner::wake,
             clock,
             seed,
@@ -61,6 +64,17 @@ public final class WatchWorkers implements AutoCloseable {
 
   public WatchHub hub() {
     return hub;
+  }
+
+  /** A failed read ends only its streams, and the worker continues. */
+  private Runnable reporting(Runnable read) {
+    return () -> {
+      try {
+        read.run();
+      } catch (RuntimeException e) {
+        failed.accept(FAILED_READ, e);
+      }
+    };
   }
 
   private void scan(Runnable scan) {

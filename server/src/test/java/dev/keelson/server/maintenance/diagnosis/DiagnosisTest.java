@@ -143,6 +143,40 @@ class DiagnosisTest {
   }
 
   @Test
+  void leaderThatCannotCommitIsOneFindingThatNamesTheStalledDisks() {
+    // The console also passes the reason, which doctor's serializable health check omits.
+    for (String reason : List.of("", NotReadyReason.Code.CANNOT_COMMIT.with(2_100).healthText())) {
+      var leader = probe(1, pages(reason, condition("cannot_commit")), status -> status);
+
+      var findings = diagnose(leader, with(2, condition("wal_stalled")), down(3));
+
+      assertThat(findings).extracting(Finding::level).containsExactly(Level.ACT_NOW, Level.ACT_NOW);
+      assertThat(findings.getFirst().problem())
+          .startsWith("cannot commit, and writes fail")
+          .endsWith("the WAL disk is stalled on m2");
+      assertThat(findings.getLast().advice()).doesNotContain("One more failure");
+    }
+  }
+
+  @Test
+  void lowDiskIsReportedOnceWhetherOrNotReplicationIsSuspended() {
+    String suspended = NotReadyReason.Code.DISK_FULL.with().healthText();
+    String shedding = condition("disk_low") + "keelson_member_shedding 1\n";
+
+    assertThat(diagnose(well(1), well(2), with(3, condition("disk_low"))))
+        .extracting(Finding::problem)
+        .singleElement(STRING)
+        .startsWith("is low on disk space");
+    assertThat(diagnose(well(1), well(2), probe(3, pages(suspended, shedding), status -> status)))
+        .extracting(Finding::problem)
+        .containsExactly("is running but not serving: " + suspended);
+  }
+
+  private static String condition(String name) {
+    return "keelson_member_condition{condition=\"%s\"} 1\n".formatted(name);
+  }
+
+  @Test
   void clientUrlThatWasNotProbedMayBeNew() {
     var leader = with(1, "etcd_network_active_peers{Local=\"1\",Remote=\"3\"} 1.0");
 

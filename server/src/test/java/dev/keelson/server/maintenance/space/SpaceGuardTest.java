@@ -1,21 +1,33 @@
 package dev.keelson.server.maintenance.space;
 
+import static dev.keelson.api.peer.Ping.Condition.DISK_LOW;
+import static dev.keelson.api.peer.Ping.Condition.WELL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.keelson.api.etcdserverpb.AlarmType;
+import dev.keelson.api.peer.Ping;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.ManualWorker;
-import dev.keelson.server.maintenance.space.OtherMembers.Room;
+import dev.keelson.raft.RaftStatus;
+import dev.keelson.raft.Role;
+import dev.keelson.raft.membership.Configuration;
+import dev.keelson.server.health.HealthMonitor;
+import dev.keelson.server.health.HealthPolicy;
+import dev.keelson.server.health.MemberHealth;
+import dev.keelson.server.health.Stages;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.RecordingReplica;
+import dev.keelson.server.replication.transport.RecordingTransport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SpaceGuardTest {
   private static final long MEMBER = 7;
@@ -23,12 +35,23 @@ class SpaceGuardTest {
 
   private final RecordingReplica replica = new RecordingReplica();
   private final FakeDisk disk = new FakeDisk();
-  private final FakeOthers others = new FakeOthers();
+  private final RecordingTransport transport = new RecordingTransport();
+  private final MemberHealth health = new MemberHealth();
+  private final HealthMonitor monitor =
+      new HealthMonitor(new HealthPolicy(100, 1_000, true), health, transport, () -> 0, _ -> {});
+  private List<Long> voters = List.of(MEMBER);
+  private Role role = Role.FOLLOWER;
   private long stored;
   private List<AlarmMember> alarms = List.of();
   private final SpaceGuard guard =
       new SpaceGuard(
-          MEMBER, new QuotaRule(1_000, 1_000), () -> stored, () -> alarms, replica, others);
+          MEMBER,
+          new QuotaRule(1_000, 1_000),
+          () -> stored,
+          () -> alarms,
+          replica,
+          health,
+          id -> id == 8);
   private final DiskWatch watch =
       new DiskWatch(
           disk,
@@ -38,36 +61,6 @@ class SpaceGuardTest {
             throw new AssertionError(cause);
           },
           new ManualWorker());
-
-  /** As the only member has them. */
-  private static final class FakeOthers implements OtherMembers {
-    Room room = Room.TOO_LITTLE;
-    boolean isToldLow;
-    boolean isAside;
-    boolean leads;
-    long silent;
-
-    @Override
-    public Room room() {
-      return room;
-    }
-
-    @Override
-    public void tell(boolean low) {
-      isToldLow = low;
-    }
-
-    @Override
-    public boolean standAside(boolean aside) {
-      isAside = aside && !leads;
-      return isAside;
-    }
-
-    @Override
-    public boolean speaksFor(long member) {
-      return member == silent;
-    }
-  }
 
   private static final class FakeDisk implements DiskSpace {
     long total = 100 * GIBIBYTE;
@@ -141,13 +134,12 @@ class SpaceGuardTest {
 
   @Test
   void aDiskThatRunsLowRaisesTheAlarmWhileThereIsRoomLeft() {
-    watch.look();
+    look(1);
     assertThat(guard.admits(1)).isTrue();
     assertThat(replica.commands).isEmpty();
 
     disk.usable = GIBIBYTE - 1;
-    watch.look();
-
+    look(2);
     assertThat(replica.commands).as("without any client").hasSize(1);
     assertThat(guard.admits(1)).isFalse();
     assertThat(guard.admits(0)).isTrue();
@@ -155,45 +147,103 @@ class SpaceGuardTest {
 
   @Test
   @Tag("Q2")
-  void aMemberStandsAsideWhileTheOthersHaveRoom() {
-    others.room = Room.ENOUGH;
+  void memberSuspendsReplicationWhileTheOthersHaveDiskSpace() {
+    peersAre(WELL, WELL);
     disk.usable = GIBIBYTE - 1;
-    others.leads = true;
+    role = Role.LEADER;
     look(10);
-    assertThat(guard.isAside()).as("while it leads").isFalse();
+    assertThat(guard.isSuspended()).as("while it leads").isFalse();
 
-    others.leads = false;
+    role = Role.FOLLOWER;
     look(1);
-    assertThat(others.isToldLow).isTrue();
-    assertThat(guard.isAside()).isTrue();
+    assertThat(transport.reported.getCondition()).isEqualTo(DISK_LOW);
+    assertThat(guard.isSuspended()).isTrue();
+    assertThat(transport.suspended).isTrue();
     assertThat(guard.admits(1)).isTrue();
     assertThat(replica.commands).as("no alarm").isEmpty();
 
-    others.room = Room.TOO_LITTLE;
+    peersAre(WELL, DISK_LOW);
     look(1);
-    assertThat(guard.isAside()).isFalse();
+    assertThat(transport.suspended).isFalse();
     assertThat(guard.admits(1)).isFalse();
     assertThat(replica.commands).hasSize(1);
   }
 
-  /** As all of them are while they start. */
+  /** No peer responds while all of them start. */
   @Test
-  void othersThatDoNotAnswerAreWaitedForBeforeTheAlarm() {
-    others.room = Room.UNKNOWN;
-    disk.usable = GIBIBYTE - 1;
+  void alarmWaitsForPeersThatDoNotRespond() {
+    voters = List.of(MEMBER, 8L, 9L);
+    disk.usable = GIBIBYTE / 2 - 1;
 
     look(10);
-    assertThat(replica.commands).isEmpty();
-    assertThat(guard.isAside()).isFalse();
+    assertThat(guard.admits(1)).isTrue();
+    assertThat(guard.isSuspended()).isFalse();
+
+    look(2);
+    assertThat(replica.commands).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"102400, 512", "10240, 256"})
+  @Tag("Q2")
+  void memberThatIsNeededUsesHalfOfALargeReserve(long totalMebibytes, long leftMebibytes) {
+    peersAre(WELL, Ping.Condition.LEADERLESS);
+    disk.total = totalMebibytes << 20;
+    disk.usable = leftMebibytes << 20;
+    look(60);
+    assertThat(guard.admits(1)).isTrue();
+
+    disk.usable--;
     look(1);
 
-    assertThat(replica.commands).hasSize(1);
+    assertThat(guard.admits(1)).isFalse();
+  }
+
+  @Test
+  void peerThatKeepsStallingDoesNotLetTheDiskFillUp() {
+    disk.usable = 1 << 20;
+
+    for (int i = 0; i < 4; i++) {
+      peersAre(WELL, Ping.Condition.LEADERLESS);
+      look(1);
+      peersAre(WELL, WELL);
+      look(2);
+    }
+
+    assertThat(guard.admits(1)).isFalse();
+  }
+
+  @Test
+  void leaderThatFailsToTransferDoesNotFillItsDisk() {
+    peersAre(WELL, WELL);
+    role = Role.LEADER;
+    disk.usable = 1 << 20;
+
+    look(11);
+
+    assertThat(guard.admits(1)).isFalse();
+  }
+
+  @Test
+  void memberWithAnAlarmReplicatesUntilItHasDisarmedIt() {
+    peersAre(WELL, WELL);
+    alarms = List.of(noSpace(MEMBER));
+    disk.usable = GIBIBYTE - 1;
+    look(30);
+    assertThat(guard.isSuspended()).isFalse();
+    assertThat(replica.commands.getFirst().getAlarm().getAction())
+        .isEqualTo(AlarmAction.DEACTIVATE);
+
+    alarms = List.of();
+    look(1);
+
+    assertThat(guard.isSuspended()).isTrue();
   }
 
   @Test
   @Tag("Q4")
   void anAlarmEndsByItselfOnceThereHasBeenRoomForAWhile() {
-    others.silent = 8;
+
     alarms = List.of(noSpace(MEMBER), noSpace(8), noSpace(9));
     stored = 950;
     look(40);
@@ -217,13 +267,24 @@ class SpaceGuardTest {
   private void look(int times) {
     for (int time = 0; time < times; time++) {
       watch.look();
+      var configuration = new Configuration(0, voters, List.of(), List.of(), List.of());
+      var status = new RaftStatus(MEMBER, role, 1, 8, 0, 0, 0, 0, configuration, false);
+      for (int tick = 0; tick < 10; tick++) {
+        monitor.tick(status, new Stages(0, 0, 0, 0, 0));
+      }
     }
+  }
+
+  private void peersAre(Ping.Condition first, Ping.Condition second) {
+    voters = List.of(MEMBER, 8L, 9L);
+    transport.reports.put(8L, Ping.newBuilder().setCondition(first).build());
+    transport.reports.put(9L, Ping.newBuilder().setCondition(second).build());
   }
 
   @Test
   void aSmallDiskForTheLogIsLowByItsOwnSize() {
     disk.small = new DiskSpace.Volume(GIBIBYTE, GIBIBYTE / 4 - 1);
-    watch.look();
+    look(1);
 
     assertThat(guard.admits(1)).isFalse();
   }
@@ -231,17 +292,17 @@ class SpaceGuardTest {
   @Test
   void aDiskIsWideAgainOnlyWithSomeRoomMore() {
     disk.usable = GIBIBYTE - 1;
-    watch.look();
+    look(1);
 
     disk.usable = GIBIBYTE + 1;
-    watch.look();
+    look(1);
     assertThat(guard.admits(1)).isFalse();
     disk.broken = true;
     disk.usable = 50 * GIBIBYTE;
-    watch.look();
+    look(1);
     assertThat(guard.admits(1)).as("no answer changes nothing").isFalse();
     disk.broken = false;
-    watch.look();
+    look(1);
 
     assertThat(guard.admits(1)).isTrue();
   }
@@ -250,7 +311,7 @@ class SpaceGuardTest {
   void aFullQuotaIsNoticedWithoutClientsToo() {
     stored = 1_000;
 
-    watch.look();
+    look(1);
 
     assertThat(replica.commands).hasSize(1);
   }
@@ -280,7 +341,7 @@ class SpaceGuardTest {
 
     disk.total = 0;
     disk.usable = 0;
-    watch.look();
+    look(1);
 
     assertThat(guard.admits(999)).isTrue();
     assertThat(replica.commands).isEmpty();

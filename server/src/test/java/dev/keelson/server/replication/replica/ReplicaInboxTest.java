@@ -10,6 +10,7 @@ import dev.keelson.machine.time.SystemClock;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.raft.Role;
 import dev.keelson.raft.membership.Configuration;
+import dev.keelson.server.health.MemberHealth;
 import dev.keelson.server.replication.transport.RecordingTransport;
 import dev.keelson.server.state.apply.ApplyResult;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ class ReplicaInboxTest {
           LIMITS,
           pending,
           new DurabilityGate(new RecordingTransport()),
+          new MemberHealth(),
           new SystemClock(),
           1);
   private final List<Outcome<ApplyResult>> outcomes = new ArrayList<>();

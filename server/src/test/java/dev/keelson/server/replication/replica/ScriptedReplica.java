@@ -1,5 +1,6 @@
 package dev.keelson.server.replication.replica;
 
+import dev.keelson.api.peer.Ping;
 import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.machine.testing.ManualWorker;
 import dev.keelson.raft.Entry;
@@ -14,6 +15,7 @@ import dev.keelson.raft.RestoredState;
 import dev.keelson.raft.ScriptedMember;
 import dev.keelson.raft.ScriptedRandom;
 import dev.keelson.raft.SnapshotDescriptor;
+import dev.keelson.server.health.MemberHealth;
 import dev.keelson.server.replication.transport.RecordingTransport;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +50,9 @@ final class ScriptedReplica {
   }
 
   ScriptedReplica(int voters) {
+    for (long peer = 2; peer <= voters; peer++) {
+      transport.reports.put(peer, Ping.newBuilder().setCondition(Ping.Condition.WELL).build());
+    }
     var log = new InMemoryLog();
     var base = new SnapshotDescriptor(LogPosition.ZERO, ScriptedMember.votersTo(voters));
     var node =
@@ -58,7 +63,9 @@ final class ScriptedReplica {
             new ScriptedRandom(0));
     var limits = ReplicaLimits.of(100, 1_000);
     var gate = new DurabilityGate(transport);
-    inbox = new ReplicaInbox(worker, node.status(), limits, pending, gate, clock, 1);
+    inbox =
+        new ReplicaInbox(
+            worker, node.status(), limits, pending, gate, new MemberHealth(), clock, 1);
     loop =
         new ReplicaLoop(
             node,

@@ -14,6 +14,7 @@ import dev.keelson.raft.Role;
 import dev.keelson.raft.membership.Configuration;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.health.MemberHealth;
 import dev.keelson.server.replication.replica.CoreVoice;
 import dev.keelson.server.replication.replica.DurabilityGate;
 import dev.keelson.server.replication.replica.PendingProposals;
@@ -87,6 +88,7 @@ class OutgoingSnapshotsTest {
         limits,
         new PendingProposals(limits.maxPendingProposals(), () -> 0),
         new DurabilityGate(transport),
+        new MemberHealth(),
         new SystemClock(),
         1);
   }

@@ -5,6 +5,7 @@ import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.raft.Message;
 import dev.keelson.server.cluster.version.ClusterVersion;
+import dev.keelson.server.health.Report;
 import dev.keelson.storage.snapshot.SnapshotSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,27 +24,34 @@ public final class RecordingTransport implements MemberTransport {
   /** How the transfers of these snapshots end is the test's to say. */
   public final List<TransferListener> transfers = new ArrayList<>();
 
-  /** What peers tell of themselves. */
-  public final Map<Long, Ping.Condition> conditions = new HashMap<>();
+  /** The last responses of peers to pings, and the age that they all have. */
+  public final Map<Long, Ping> reports = new HashMap<>();
 
-  /** The paces of peers, and the age that they all have. */
-  public final Map<Long, Ping.Pace> paces = new HashMap<>();
-
-  public long paceAgeNanos;
+  public long reportAgeMillis;
+  public Ping reported = Ping.getDefaultInstance();
+  public boolean suspended;
 
   @Override
-  public Optional<Ping.Pace> paceOf(long peer, long maxAgeNanos) {
-    return Optional.ofNullable(paces.get(peer)).filter(_ -> paceAgeNanos <= maxAgeNanos);
+  public Optional<Report> reportOf(long peer) {
+    return Optional.ofNullable(reports.get(peer)).map(pong -> new Report(pong, reportAgeMillis));
+  }
+
+  @Override
+  public void report(Ping own) {
+    reported = own;
+  }
+
+  @Override
+  public void requestReports() {}
+
+  @Override
+  public void suspendReplication(boolean now) {
+    suspended = now;
   }
 
   @Override
   public int spokenBy(long peer) {
     return ClusterVersion.AWAY;
-  }
-
-  @Override
-  public Ping.Condition conditionOf(long peer) {
-    return conditions.getOrDefault(peer, Ping.Condition.CONDITION_UNSPECIFIED);
   }
 
   @Override

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.server.state.watch.WatchSpec.Options;
 import dev.keelson.storage.mvcc.KeyRange;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +61,22 @@ class LargeRevisionTest {
     assertThat(client.events(0)).hasSize(1);
     assertThat(client.events(1)).hasSize(KEYS);
     assertThat(client.deliveries).filteredOn(Delivery.LargeRevision.class::isInstance).hasSize(1);
+  }
+
+  @Test
+  @Tag("DK-policy")
+  @Tag("safety")
+  void corruptBlockWithinALargeRevisionEndsTheStreamInsteadOfSkippingEvents() {
+    long revision = world.write(txn -> txn.deleteRange(ALL));
+    var client = world.openStream().create(ALL, revision);
+    var _ = world.hub.turn();
+    world.stepsUntilFailure = KEYS - 1;
+
+    assertThatThrownBy(world::scan).isInstanceOf(EngineException.class);
+    world.settle();
+
+    assertThat(client.failure).isNotNull();
+    assertThat(client.deliveries).noneMatch(Delivery.LargeRevision.class::isInstance);
   }
 
   @Test

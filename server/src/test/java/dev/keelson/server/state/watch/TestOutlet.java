@@ -9,9 +9,11 @@ import dev.keelson.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A client of the hub that takes deliveries at once, or keeps them waiting. */
 final class TestOutlet implements WatchOutlet {
+  @Nullable RuntimeException failure;
   final WatchStream stream;
   final List<Delivery> deliveries = new ArrayList<>();
   boolean stalled;
@@ -52,6 +54,11 @@ final class TestOutlet implements WatchOutlet {
   @Override
   public Optional<EtcdError> refusal(KeyRange range) {
     return revoked ? Optional.of(EtcdError.PERMISSION_DENIED) : Optional.empty();
+  }
+
+  @Override
+  public void failed(RuntimeException cause) {
+    failure = cause;
   }
 
   @Override

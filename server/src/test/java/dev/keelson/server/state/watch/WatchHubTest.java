@@ -4,14 +4,17 @@ import static dev.keelson.server.state.watch.WatchWorld.bytes;
 import static dev.keelson.server.state.watch.WatchWorld.key;
 import static dev.keelson.server.state.watch.WatchWorld.range;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.api.mvccpb.Event;
 import dev.keelson.api.mvccpb.Event.EventType;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.state.watch.WatchSpec.Options;
+import dev.keelson.storage.mvcc.AppliedChange;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyRange;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -63,6 +66,48 @@ class WatchHubTest {
             new Delivery.Revoked(3, EtcdError.PERMISSION_DENIED));
     assertThat(world.hub.hasWatchers()).isFalse();
     assertThat(world.hub.stats().watchersBehind()).isZero();
+  }
+
+  @Test
+  @Tag("DK-policy")
+  void corruptHistoryEndsOnlyTheStreamsThatNeedIt() {
+    world.corruptRevision = world.put("a", "corrupt");
+    world.put("a", "skipped");
+    long intact = world.put("a", "intact");
+    client.create(key("a"), world.corruptRevision);
+    var later = world.openStream().create(key("a"), intact);
+    var _ = world.hub.turn();
+
+    assertThatThrownBy(world::scan).isInstanceOf(EngineException.class);
+    world.settle();
+
+    assertThat(client.failure).isInstanceOf(EngineException.class);
+    assertThat(client.deliveries).noneMatch(Delivery.Events.class::isInstance);
+    assertThat(later.failure).isNull();
+    assertThat(later.deliveries).anyMatch(Delivery.Events.class::isInstance);
+    assertThat(world.hub.stats().watchers()).isOne();
+  }
+
+  @Test
+  @Tag("DK-policy")
+  void corruptPreviousValueEndsOnlyTheStreamsThatNeedIt() {
+    world.put("a", "old");
+    client.create(0, key("a"), 0, PREVIOUS);
+    var plain = world.openStream().create(key("a"), 0);
+    world.settle();
+    world.commit(txn -> txn.put(WatchWorld.bytes("a"), WatchWorld.bytes("new"), 0));
+    var change = world.all.getLast().change();
+    world.corruptRevision = change.revision().main();
+    world.hub.committed(List.of(new AppliedChange(change, new AppliedChange.Previous.Unread(3))));
+    var _ = world.hub.turn();
+
+    assertThatThrownBy(world.reads.removeLast()::run).isInstanceOf(EngineException.class);
+    world.settle();
+
+    assertThat(client.failure).isInstanceOf(EngineException.class);
+    assertThat(plain.failure).isNull();
+    assertThat(plain.deliveries).anyMatch(Delivery.Events.class::isInstance);
+    assertThat(world.hub.stats().watchers()).isOne();
   }
 
   @Test

@@ -13,7 +13,12 @@ import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.Revision;
 import dev.keelson.storage.mvcc.WriteTxn;
+import dev.keelson.storage.mvcc.engine.EngineException;
+import dev.keelson.storage.mvcc.engine.EngineIterator;
+import dev.keelson.storage.mvcc.engine.EngineSnapshot;
+import dev.keelson.storage.mvcc.engine.KvEngine;
 import dev.keelson.storage.mvcc.engine.MemoryEngine;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -29,7 +34,8 @@ final class WatchWorld implements WatchHistory {
 
   final MvccStore store =
       MvccStore.open(
-          MemoryEngine.open(new SimulatedDisk(1), Path.of("/state")),
+          (KvEngine)
+              failing(KvEngine.class, MemoryEngine.open(new SimulatedDisk(1), Path.of("/state"))),
           new MvccConfig(1_000, 2, 1 << 20, 1 << 14));
   private final ManualClock clock = new ManualClock();
   final WatchHub hub;
@@ -46,6 +52,12 @@ final class WatchWorld implements WatchHistory {
 
   /** The number of scans of the store so far. */
   int storeScans;
+
+  /** Reads of the store fail for the changes of this revision. */
+  long corruptRevision;
+
+  /** If positive, an iterator of the engine fails after so many more steps. */
+  int stepsUntilFailure;
 
   WatchWorld(WatchLimits limits, long seed) {
     hub = new WatchHub(this, limits, scans::add, reads::add, () -> {}, clock, seed, PROGRESS_NANOS);
@@ -170,11 +182,15 @@ final class WatchWorld implements WatchHistory {
       @Override
       public ChangeLog changes(Revision from, long to) {
         storeScans++;
+        if (from.main() <= corruptRevision) {
+          read(corruptRevision);
+        }
         return view.changes(from, to);
       }
 
       @Override
       public Optional<KeyValue> before(Change change) {
+        read(change.revision().main());
         return view.before(change);
       }
 
@@ -183,6 +199,31 @@ final class WatchWorld implements WatchHistory {
         view.close();
       }
     };
+  }
+
+  /** Also wraps the snapshots and iterators that the target returns. */
+  private Object failing(Class<?> type, Object target) {
+    return Proxy.newProxyInstance(
+        type.getClassLoader(),
+        new Class<?>[] {type},
+        (_, method, arguments) -> {
+          if (method.getName().equals("next")
+              && stepsUntilFailure > 0
+              && --stepsUntilFailure == 0) {
+            throw EngineException.damaged("block checksum mismatch");
+          }
+          var result = method.invoke(target, arguments);
+          var returned = method.getReturnType();
+          return returned == EngineSnapshot.class || returned == EngineIterator.class
+              ? failing(returned, result)
+              : result;
+        });
+  }
+
+  private void read(long revision) {
+    if (revision == corruptRevision) {
+      throw EngineException.damaged("block checksum mismatch");
+    }
   }
 
   /** Whether the hub has no watchers and no waiting deliveries. */

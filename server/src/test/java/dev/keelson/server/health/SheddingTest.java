@@ -1,17 +1,18 @@
-package dev.keelson.server.replication.replica;
+package dev.keelson.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.api.peer.Ping;
 import dev.keelson.api.peer.Ping.Pace;
 import dev.keelson.raft.Input;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.raft.Role;
 import dev.keelson.raft.ScriptedMember;
 import dev.keelson.raft.membership.Configuration;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.replication.transport.RecordingTransport;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,13 +25,17 @@ class SheddingTest {
 
   private final RecordingTransport transport = new RecordingTransport();
   private final List<Input> orders = new ArrayList<>();
-  private Shedding shedding = new Shedding(ReplicaLimits.of(100, 1_000), transport);
+  private MemberHealth health;
+  private HealthMonitor monitor;
+  private List<Long> successors = List.of();
+  private final List<Long> chosen = new ArrayList<>();
   private Role role = Role.FOLLOWER;
   private Configuration voters = ScriptedMember.votersTo(3);
   private long term = 1;
   private long leader = 2;
   private long entryBytes = 100;
   private long commit;
+  private long uncommitted;
   private long applied;
   private long durable;
   private long steps;
@@ -39,6 +44,7 @@ class SheddingTest {
 
   @BeforeEach
   void catchUp() {
+    start(true);
     peersAre(WELL, WELL);
     keepUp(2);
   }
@@ -46,10 +52,10 @@ class SheddingTest {
   @Test
   void staysWithAHungWalUntilHalfOfTheLeadIsUsed() {
     hangWal(4_096);
-    assertThat(shedding.reason()).isEmpty();
+    assertThat(shedding().reason()).isEmpty();
 
     hangWal(1);
-    assertThat(shedding.reason()).contains("its WAL has not been synced for 409700 ms");
+    assertThat(shedding().reason()).contains("its WAL has not been synced for 409700 ms");
   }
 
   @Test
@@ -57,7 +63,7 @@ class SheddingTest {
     entryBytes = 1 << 20;
     hangWal(11);
 
-    assertThat(shedding.reason()).isPresent();
+    assertThat(shedding().reason()).isPresent();
   }
 
   @Test
@@ -66,29 +72,45 @@ class SheddingTest {
     term++;
     ticks(1, () -> {});
 
-    assertThat(shedding.reason()).isPresent();
+    assertThat(shedding().reason()).isPresent();
   }
 
   @Test
   void isCutOffWithoutALeaderUnlessTheOthersCannotHaveOne() {
     leader = 0;
-    transport.paces.remove(2L);
+    transport.reports.remove(2L);
     ticks(20, () -> {});
-    assertThat(shedding.isCutOff()).isFalse();
+    assertThat(shedding().isCutOff()).isFalse();
     ticks(1, () -> {});
-    assertThat(shedding.isCutOff()).isTrue();
-    assertThat(shedding.reason()).as("probes still report the missing leader").isEmpty();
+    assertThat(shedding().isCutOff()).isTrue();
+    assertThat(shedding().reason()).as("probes still report the missing leader").isEmpty();
 
-    transport.paces.put(3L, WELL.toBuilder().setLeaderless(true).build());
+    peerIs(3L, WELL.toBuilder().setLeaderless(true).build());
     ticks(1, () -> {});
-    assertThat(shedding.isCutOff()).isFalse();
+    assertThat(shedding().isCutOff()).isFalse();
 
-    transport.paces.clear();
+    transport.reports.clear();
     ticks(1, () -> {});
-    assertThat(shedding.isCutOff()).isTrue();
+    assertThat(shedding().isCutOff()).isTrue();
     leader = 2;
     ticks(1, () -> {});
-    assertThat(shedding.isCutOff()).isFalse();
+    assertThat(shedding().isCutOff()).isFalse();
+  }
+
+  @Test
+  void clientsMoveBeforeReplicationIsSuspendedAlsoFromAFormerLeader() {
+    role = Role.LEADER;
+    health.diskIs(MemberHealth.DiskLevel.LOW, false);
+    keepUp(40);
+    assertThat(shedding().isCutOff()).isFalse();
+
+    role = Role.FOLLOWER;
+    keepUp(4);
+    assertThat(shedding().isCutOff()).isTrue();
+    assertThat(transport.suspended).isFalse();
+
+    keepUp(1);
+    assertThat(transport.suspended).isTrue();
   }
 
   @Test
@@ -96,19 +118,19 @@ class SheddingTest {
     leader = 0;
     voters = new Configuration(0, List.of(2L, 3L, 4L), List.of(), List.of(), List.of());
     ticks(1, () -> {});
-    assertThat(shedding.isCutOff()).isTrue();
+    assertThat(shedding().isCutOff()).isTrue();
   }
 
   /** As with a wrong MTU: each new connection works until its first large packet. */
   @Test
   void staysCutOffWhileItHasALeaderButReceivesNoEntries() {
-    transport.paces.remove(2L);
-    transport.paces.put(3L, WELL.toBuilder().setCommitIndex(commit + 1).build());
+    transport.reports.remove(2L);
+    peerIs(3L, WELL.toBuilder().setCommitIndex(commit + 1).build());
     ticks(22, () -> {});
-    assertThat(shedding.isCutOff()).isTrue();
+    assertThat(shedding().isCutOff()).isTrue();
 
     keepUp(1);
-    assertThat(shedding.isCutOff()).isFalse();
+    assertThat(shedding().isCutOff()).isFalse();
   }
 
   @Test
@@ -117,7 +139,7 @@ class SheddingTest {
 
     ticks(12, () -> {});
 
-    assertThat(shedding.reason()).contains("its store is 1100 ms behind the cluster");
+    assertThat(shedding().reason()).contains("its store is 1100 ms behind the cluster");
   }
 
   @Test
@@ -126,13 +148,13 @@ class SheddingTest {
     hangStore(30);
     peersAre(WELL, WELL.toBuilder().setLeaderless(true).build());
     hangStore(30);
-    transport.paces.remove(3L); // down, or an earlier release
+    transport.reports.remove(3L); // down, or an earlier release
     hangStore(30);
     peersAre(WELL, WELL);
-    transport.paceAgeNanos = 900_000_000;
+    transport.reportAgeMillis = 900;
     hangStore(30);
 
-    assertThat(shedding.reason()).isEmpty();
+    assertThat(shedding().reason()).isEmpty();
   }
 
   @Test
@@ -141,7 +163,7 @@ class SheddingTest {
 
     ticks(100, () -> steps++);
 
-    assertThat(shedding.reason()).isEmpty();
+    assertThat(shedding().reason()).isEmpty();
   }
 
   @Test
@@ -152,7 +174,7 @@ class SheddingTest {
 
     ticks(12, () -> steps = ++running);
 
-    assertThat(shedding.reason()).isPresent();
+    assertThat(shedding().reason()).isPresent();
   }
 
   @Test
@@ -160,15 +182,15 @@ class SheddingTest {
     commit += 100;
     durable = commit;
     ticks(21, () -> applied++);
-    assertThat(shedding.reason()).isEmpty();
+    assertThat(shedding().reason()).isEmpty();
     ticks(1, () -> applied++);
-    assertThat(shedding.reason()).contains("its store is 2100 ms behind the cluster");
+    assertThat(shedding().reason()).contains("its store is 2100 ms behind the cluster");
   }
 
   @Test
   void staysWhileItCatchesUpAfterAStart() {
-    shedding = new Shedding(ReplicaLimits.of(100, 1_000), transport);
-    transport.paces.clear();
+    start(true);
+    transport.reports.clear();
     ticks(5, () -> {}); // it has a leader, but does not know yet how far the cluster is
     peersAre(WELL, WELL);
     commit += 1_000;
@@ -176,43 +198,43 @@ class SheddingTest {
 
     ticks(100, () -> applied++);
 
-    assertThat(shedding.reason()).isEmpty();
+    assertThat(shedding().reason()).isEmpty();
   }
 
   @Test
   void shedsIfItsStoreHangsBeforeAPeerHasReported() {
-    shedding = new Shedding(ReplicaLimits.of(100, 1_000), transport);
-    transport.paces.clear();
+    start(true);
+    transport.reports.clear();
     keepUp(1);
     hangStore(5);
     peersAre(WELL, WELL);
 
     hangStore(20);
 
-    assertThat(shedding.reason()).contains("its store is 2400 ms behind the cluster");
+    assertThat(shedding().reason()).contains("its store is 2400 ms behind the cluster");
   }
 
   @Test
   void shedsIfItsWalOrItsStoreHangsWhileItCatchesUpAfterAStart() {
     for (Runnable progress : List.<Runnable>of(() -> applied++, () -> durable++)) {
-      shedding = new Shedding(ReplicaLimits.of(100, 1_000), transport);
+      start(true);
       commit += 1_000;
 
       ticks(22, progress);
 
-      assertThat(shedding.reason()).isPresent();
+      assertThat(shedding().reason()).isPresent();
     }
   }
 
   @Test
   void staysIfTheFlagIsOff() {
-    shedding = new Shedding(ReplicaLimits.of(100, 1_000).withShedding(false), transport);
+    start(false);
     keepUp(2);
 
     hangStore(101);
 
-    assertThat(shedding.reason()).isEmpty();
-    assertThat(shedding.lagSeconds()).isEqualTo(10);
+    assertThat(shedding().reason()).isEmpty();
+    assertThat(health.decision().progress().lag()).isEqualTo(10_000);
   }
 
   @Test
@@ -225,11 +247,11 @@ class SheddingTest {
     hangStore(12);
     peersAre(WELL, LAGGING);
     hangStore(20);
-    assertThat(shedding.reason()).as("while it is stalled itself").isPresent();
+    assertThat(shedding().reason()).as("while it is stalled itself").isPresent();
 
     keepUp(1);
 
-    assertThat(shedding.reason()).isEmpty();
+    assertThat(shedding().reason()).isEmpty();
   }
 
   @Test
@@ -245,27 +267,39 @@ class SheddingTest {
   void leaderWithAHungWalMovesItsClientsBeforeItStepsDown() {
     role = Role.LEADER;
     hangWal(50);
-    assertThat(shedding.reason()).isEmpty();
+    assertThat(shedding().reason()).isEmpty();
     hangWal(10);
-    assertThat(shedding.reason()).isPresent();
+    assertThat(shedding().reason()).isPresent();
     assertThat(orders).isEmpty();
     hangWal(1);
     assertThat(orders).containsExactly(new Input.StepDown());
   }
 
   @Test
-  void leaderNeedsNoWalForAFewSecondsUnlessAFollowerStallsToo() {
+  void leaderWithAHungWalStaysUntilASuccessorCanBeElected() {
     role = Role.LEADER;
-    peersAre(WELL, LAGGING);
-    hangWal(20);
-    assertThat(shedding.canLeadWithoutWal(status())).isTrue();
-
     peersAre(WELL, WELL.toBuilder().setLagMillis(1_100).build());
-    assertThat(shedding.canLeadWithoutWal(status())).isFalse();
+    hangWal(200);
+    assertThat(orders).isEmpty();
 
     peersAre(WELL, LAGGING);
-    hangWal(51);
-    assertThat(shedding.canLeadWithoutWal(status())).isFalse();
+    hangWal(1);
+
+    assertThat(orders).containsExactly(new Input.StepDown());
+    assertThat(chosen).containsExactly(2L, 3L);
+  }
+
+  @Test
+  void leaderWithoutASuccessorStepsDownBeforeUnsyncedEntriesFillItsHeap() {
+    role = Role.LEADER;
+    transport.reports.clear();
+    entryBytes = Shedding.LEAD_BYTES / 10;
+    hangWal(20);
+    assertThat(orders).isEmpty();
+
+    hangWal(1);
+
+    assertThat(orders).containsExactly(new Input.StepDown());
   }
 
   @Test
@@ -289,6 +323,45 @@ class SheddingTest {
   }
 
   @Test
+  void failedTransferToAFasterDiskDoesNotDelayOneForAnotherReason() {
+    role = Role.LEADER;
+    walLatencyNanos = 200_000_000;
+    keepUp(50);
+    assertThat(orders).hasSize(1);
+
+    health.corruptionFound();
+    keepUp(1);
+
+    assertThat(orders).hasSize(2);
+  }
+
+  @Test
+  void leaderThatDoesNotCommitBesideHealthyPeersStepsDownAtMostOnceAMinute() {
+    role = Role.LEADER;
+    uncommitted = 1;
+    ticks(50, () -> {});
+    assertThat(orders).isEmpty();
+    assertThat(health.notReady().map(NotReadyReason::code))
+        .contains(NotReadyReason.Code.CANNOT_COMMIT);
+
+    ticks(600, () -> {});
+
+    assertThat(orders).containsExactly(new Input.StepDown());
+  }
+
+  @Test
+  void shortElectionTimeoutMakesNoStallOfAnOrdinaryDelay() {
+    monitor =
+        new HealthMonitor(
+            new HealthPolicy(50, 250, false), health, transport, () -> 0, orders::add);
+    role = Role.LEADER;
+
+    monitor.tick(status(), new Stages(900, 0, commit, 0, 0));
+
+    assertThat(orders).doesNotContain(new Input.StepDown());
+  }
+
+  @Test
   void leaderStaysIfAQuorumIsAboutAsSlow() {
     role = Role.LEADER;
     peersAre(WELL, WELL.toBuilder().setWalLatencyMicros(100_000).build());
@@ -304,14 +377,43 @@ class SheddingTest {
   private int ticksUntilReturn() {
     hangStore(12);
     int ticks = 0;
-    for (; shedding.reason().isPresent() && ticks < 1_000; ticks++) {
+    for (; shedding().reason().isPresent() && ticks < 1_000; ticks++) {
       keepUp(1);
     }
     return ticks;
   }
 
   private void peersAre(Pace second, Pace third) {
-    transport.paces.putAll(Map.of(2L, second, 3L, third));
+    peerIs(2, second);
+    peerIs(3, third);
+  }
+
+  /** In the format of 0.3.0. */
+  private void peerIs(long id, Pace pace) {
+    transport.reports.put(
+        id, Ping.newBuilder().setCondition(Ping.Condition.WELL).setPace(pace).build());
+  }
+
+  private void start(boolean sheds) {
+    health = new MemberHealth();
+    monitor =
+        new HealthMonitor(
+            new HealthPolicy(100, 1_000, sheds),
+            health,
+            transport,
+            () -> walLatencyNanos,
+            input -> {
+              if (input instanceof Input.PreferSuccessors(var voters)) {
+                successors = voters;
+              } else {
+                orders.add(input);
+                chosen.addAll(successors);
+              }
+            });
+  }
+
+  private Shedding shedding() {
+    return health.decision().shedding();
   }
 
   private void keepUp(int count) {
@@ -327,20 +429,26 @@ class SheddingTest {
   }
 
   private RaftStatus status() {
-    return new RaftStatus(1, role, term, leader, commit, applied, commit, durable, voters, false);
+    return new RaftStatus(
+        1,
+        role,
+        term,
+        leader,
+        commit,
+        applied,
+        commit + uncommitted,
+        durable + uncommitted,
+        voters,
+        false);
   }
 
   private void ticks(int count, Runnable before) {
     for (int i = 0; i < count; i++) {
       before.run();
-      shedding
-          .tick(
-              status(),
-              steps,
-              Math.max(running, applied),
-              walLatencyNanos,
-              (commit - durable) * entryBytes)
-          .ifPresent(orders::add);
+      monitor.tick(
+          status(),
+          new Stages(
+              0, (commit - durable) * entryBytes, commit, steps, Math.max(running, applied)));
     }
   }
 }

@@ -1,14 +1,14 @@
-package dev.keelson.server.maintenance.scrub;
+package dev.keelson.server.health;
 
 /** What is on this member's disk is not what was written there: a human must replace it. */
 public final class DamageFoundException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  DamageFoundException(String message, Throwable cause) {
+  public DamageFoundException(String message, Throwable cause) {
     super(message, cause);
   }
 
-  DamageFoundException(String message) {
+  public DamageFoundException(String message) {
     super(message);
   }
 }
