@@ -144,6 +144,8 @@ declare namespace Api {
     lag_entries: Int64;
     lag_millis: Int64;
     shedding: boolean;
+    not_ready: string;
+    conditions: string[];
     version: string;
     status: Response<{ dbSize: Int64; raftTerm: Int64 }>;
     started_millis: Int64;

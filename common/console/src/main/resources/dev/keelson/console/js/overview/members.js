@@ -16,9 +16,10 @@ const ROLES = { LEADER: 'Leader', FOLLOWER: 'Follower', CANDIDATE: 'No leader', 
 export const memberName = (member) => safe(member.name || hexId(member.id));
 
 /** @param {Api.Member} member */
-export function roleTag({ role, contact, shedding }) {
+export function roleTag({ role, contact, shedding, not_ready }) {
   if (contact === 'NO_RESPONSE') return tag('No response', 'bad');
   if (shedding) return tag('Shedding', 'bad');
+  if (not_ready) return tag(role === 'LEADER' ? 'Leader, not ready' : 'Not ready', 'bad');
   return tag(role ? ROLES[role] : 'Voter', role === 'LEADER' ? 'accent' : role === 'CANDIDATE' ? 'warn' : 'quiet');
 }
 
@@ -36,10 +37,12 @@ function linkState({ connected, contact, lag_entries, lag_millis, round_trip_mic
 /** @param {{member: Api.Member, leads: boolean, top?: number}} props */
 function Member({ member, leads, top }) {
   const used = 1 - num(member.disk_free_bytes) / num(member.disk_total_bytes);
-  const tone = member.contact === 'NO_RESPONSE' || member.shedding ? 'bad' : member.role === 'CANDIDATE' ? 'warn' : 'good';
+  const isDown = member.contact === 'NO_RESPONSE' || member.shedding || member.not_ready;
+  const tone = isDown ? 'bad' : member.role === 'CANDIDATE' || member.conditions?.length ? 'warn' : 'good';
+  const walSync = member.wal_sync_micros ? latency(num(member.wal_sync_micros) / 1000) : '–';
   const figures = () => html`
     <dl>
-      <dt>WAL sync</dt><dd>${member.wal_sync_micros ? latency(num(member.wal_sync_micros) / 1000) : '–'}</dd>
+      <dt>WAL sync</dt><dd>${member.conditions?.includes('wal_stalled') ? tag('Stalled', 'bad') : walSync}</dd>
       <dt>Disk</dt><dd>${member.disk_total_bytes ? html`${meter(used, used > 0.9 ? 'warn' : '')}${Math.round(100 * used)}%` : '–'}</dd>
     </dl>`;
   const reason =
