@@ -71,6 +71,13 @@ final class SyncedEnd implements AutoCloseable {
     if (!disk.exists(path)) {
       return Optional.empty();
     }
+    // One faulty read must not turn a corrupt end of the WAL into a torn write.
+    var position = readOnce(disk, path, identity);
+    return Optional.of(
+        position.equals(Position.UNKNOWN) ? readOnce(disk, path, identity) : position);
+  }
+
+  private static Position readOnce(Disk disk, Path path, WalIdentity identity) throws IOException {
     var bytes = ByteBuffer.allocate(BYTES);
     try (var file = disk.open(path, Disk.Mode.READ)) {
       file.read(bytes, 0);
@@ -79,8 +86,7 @@ final class SyncedEnd implements AutoCloseable {
         new Position(
             bytes.getLong(CONTENT_BYTES - 2 * Long.BYTES),
             bytes.getLong(CONTENT_BYTES - Long.BYTES));
-    return Optional.of(
-        encode(identity, position).equals(bytes.flip()) ? position : Position.UNKNOWN);
+    return encode(identity, position).equals(bytes.flip()) ? position : Position.UNKNOWN;
   }
 
   static void delete(Disk disk, Path directory) throws IOException {
