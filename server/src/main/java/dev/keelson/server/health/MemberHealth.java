@@ -59,6 +59,11 @@ public final class MemberHealth {
     return decision;
   }
 
+  /** The decision may be a tick older than the news of free disk space, and an alarm lasts. */
+  public boolean refusesWrites() {
+    return disk.level != DiskLevel.ENOUGH && decision.space().refusesWrites();
+  }
+
   /** Why clients should use another member; empty if this one is ready. */
   public Optional<NotReadyReason> notReady() {
     return stalledThreads.get().or(membership).or(decision::notReady);

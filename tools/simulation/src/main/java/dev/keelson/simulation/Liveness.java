@@ -52,7 +52,9 @@ final class Liveness {
    */
   long checkPair(
       List<SimulatedMember> members, LastingFault first, LastingFault second, long gapNanos) {
-    begin(gapNanos + CHECK_NANOS, world.settings().load().quotaBytes() > 0);
+    begin(
+        gapNanos + CHECK_NANOS,
+        world.settings().load().quotaBytes() > 0 || world.lowDisks().wasMajorityLow());
     first.strike(world, members);
     after(
         gapNanos,

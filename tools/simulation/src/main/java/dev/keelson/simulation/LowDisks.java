@@ -62,6 +62,11 @@ final class LowDisks {
     fullUntil.clear();
   }
 
+  /** Whether an alarm may have been raised in this run. */
+  boolean wasMajorityLow() {
+    return isMajorityLow;
+  }
+
   /** I28: no write is refused for want of room while a majority has had it all the time. */
   void refused() {
     if (areWatched && !isMajorityLow) {

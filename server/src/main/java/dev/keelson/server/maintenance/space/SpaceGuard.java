@@ -75,7 +75,8 @@ public final class SpaceGuard implements Quota {
 
   @Override
   public boolean admits(long charge) {
-    if (charge == 0 || (!refusesWrites() && storedBytes.getAsLong() + charge < rule.limitBytes())) {
+    if (charge == 0
+        || (!health.refusesWrites() && storedBytes.getAsLong() + charge < rule.limitBytes())) {
       return true;
     }
     raise();
@@ -97,18 +98,14 @@ public final class SpaceGuard implements Quota {
     return health.decision().space().isSuspended();
   }
 
-  private boolean refusesWrites() {
-    return health.decision().space().refusesWrites();
-  }
-
   /** Called once a second. A member without clients raises its alarm here. */
   void diskIs(DiskLevel level) {
     health.diskIs(level, isRaised(memberId));
     long stored = storedBytes.getAsLong();
-    if (refusesWrites() || stored >= rule.limitBytes()) {
+    if (health.refusesWrites() || stored >= rule.limitBytes()) {
       raise();
     }
-    endAlarms(!refusesWrites() && stored < rule.limitBytes() - rule.limitBytes() / SLACK);
+    endAlarms(!health.refusesWrites() && stored < rule.limitBytes() - rule.limitBytes() / SLACK);
   }
 
   private void endAlarms(boolean isRoomy) {
@@ -139,7 +136,7 @@ public final class SpaceGuard implements Quota {
         "raising alarm NOSPACE stored={} quota={} disk_low={}",
         storedBytes.getAsLong(),
         rule.reportedBytes(),
-        refusesWrites());
+        health.refusesWrites());
     propose(
         AlarmRequest.AlarmAction.ACTIVATE,
         memberId,

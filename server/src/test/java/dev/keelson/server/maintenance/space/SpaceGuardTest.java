@@ -200,6 +200,17 @@ class SpaceGuardTest {
   }
 
   @Test
+  void noAlarmIsRaisedOnceThereIsDiskSpaceAgain() {
+    disk.usable = GIBIBYTE - 1;
+    look(1);
+
+    disk.usable = 50 * GIBIBYTE;
+    look(1);
+
+    assertThat(replica.commands).isEmpty();
+  }
+
+  @Test
   void peerThatKeepsStallingDoesNotLetTheDiskFillUp() {
     disk.usable = 1 << 20;
 
