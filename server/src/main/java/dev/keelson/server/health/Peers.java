@@ -96,7 +96,8 @@ final class Peers {
   }
 
   /**
-   * Whether the others can commit without this member, and keep doing so under a new leader.
+   * Whether the others can commit without this member, also under a new leader whose store is
+   * current.
    *
    * @param trusted narrows the peers that count
    */
@@ -104,7 +105,9 @@ final class Peers {
     LongPredicate counts =
         trusted.and(
             id -> reports.containsKey(id) && Collections.disjoint(conditionsOf(id), UNRELIABLE));
-    return reports.keySet().stream().anyMatch(id -> counts.test(id) && canBeElected(id, counts));
+    return reports.keySet().stream()
+        .filter(id -> counts.test(id) && !has(id, Condition.STORE_BEHIND))
+        .anyMatch(id -> canBeElected(id, counts));
   }
 
   /**

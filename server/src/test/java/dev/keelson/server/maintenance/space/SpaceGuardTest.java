@@ -200,6 +200,18 @@ class SpaceGuardTest {
   }
 
   @Test
+  void memberKeepsReplicatingIfNoOtherStoreIsCurrent() {
+    voters = List.of(8L);
+    var behind = Ping.Health.newBuilder().addConditions("store_behind");
+    transport.reports.put(8L, Ping.newBuilder().setHealth(behind).build());
+    disk.usable = GIBIBYTE - 1;
+
+    look(10);
+
+    assertThat(guard.isSuspended()).isFalse();
+  }
+
+  @Test
   void noAlarmIsRaisedOnceThereIsDiskSpaceAgain() {
     disk.usable = GIBIBYTE - 1;
     look(1);
