@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallMemory {
   /** The objects of a call and its handler. ClientMemoryEstimateTest measures such estimates. */
-  private static final int CALL_BYTES = 1 << 10;
+  private static final int CALL_BYTES = 1_152;
 
   /** The timers and the watch stream of a call that waits. */
   private static final int WAITING_BYTES = 1 << 10;
