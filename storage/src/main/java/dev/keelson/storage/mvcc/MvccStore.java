@@ -422,6 +422,11 @@ public final class MvccStore implements AutoCloseable {
     return engine.rewriteFiles(maxOtherBytes);
   }
 
+  /** See {@link KvEngine#allowCompactions}. */
+  public void allowCompactions(boolean allowed) {
+    engine.allowCompactions(allowed);
+  }
+
   /** See {@link KvEngine#cancelRewrites}. */
   public void cancelRewrites() {
     engine.cancelRewrites();

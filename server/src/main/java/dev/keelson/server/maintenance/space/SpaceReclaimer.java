@@ -232,7 +232,7 @@ public final class SpaceReclaimer implements AutoCloseable {
               : Long.MAX_VALUE;
       try {
         if (!setRewriting(store) || !store.rewriteFiles(maxOtherBytes)) {
-          return new Result.Refused("the member is stopping");
+          return new Result.Refused("the member is stopping, or cannot read its store");
         }
       } finally {
         setRewriting(null);

@@ -7,6 +7,11 @@ public interface EngineFactory {
   /** Opens the engine of a directory; creates one if the directory is empty. */
   KvEngine open(Path directory);
 
+  /** As {@link #open}, but starts no compaction before {@link KvEngine#allowCompactions}. */
+  default KvEngine openWithoutCompactions(Path directory) {
+    return open(directory);
+  }
+
   /** Opens an engine for reading; changes nothing in the directory. */
   KvEngine openReadOnly(Path directory);
 

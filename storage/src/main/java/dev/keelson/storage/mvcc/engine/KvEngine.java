@@ -44,7 +44,7 @@ public interface KvEngine extends EngineReader, AutoCloseable {
    * takes to copy all data. Reads and writes continue.
    *
    * @param maxOtherBytes the families without versions of keys are skipped if they exceed this
-   * @return false if {@link #cancelRewrites} stopped it
+   * @return false if {@link #cancelRewrites} or {@link #allowCompactions} stopped it
    */
   default boolean rewriteFiles(long maxOtherBytes) {
     return true;
@@ -52,6 +52,14 @@ public interface KvEngine extends EngineReader, AutoCloseable {
 
   /** Stops {@link #rewriteFiles} soon, now and in later calls. */
   default void cancelRewrites() {}
+
+  /**
+   * Suspends or resumes the merging of files, including {@link #rewriteFiles}. A compaction that
+   * cannot read a block makes all writes fail until the engine is opened again. Without
+   * compactions, writes continue, but reads get slower and no disk space is freed. A background
+   * compaction that is in progress continues. Cheap if nothing changes.
+   */
+  default void allowCompactions(boolean allowed) {}
 
   /** Fails if a background write has failed, which no call may have reported. */
   default void requireSound() {}

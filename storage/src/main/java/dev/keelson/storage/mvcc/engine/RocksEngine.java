@@ -16,8 +16,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.CompactRangeOptions;
-import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.PerfLevel;
@@ -48,11 +46,7 @@ public final class RocksEngine implements KvEngine {
   private final ReadOptions newest = new ReadOptions();
   private final ReadOptions durable = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
-  private final CompactRangeOptions rewrite =
-      new CompactRangeOptions()
-          .setExclusiveManualCompaction(false) // or new files pile up until writes stall
-          .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
-          .setCanceled(false);
+  private final RocksCompactions compactions;
   // Users of the native memory: one for the owner, one for each snapshot. The last one frees it.
   private final AtomicInteger users = new AtomicInteger(1);
 
@@ -65,6 +59,8 @@ public final class RocksEngine implements KvEngine {
     this.resources = resources;
     this.db = db;
     this.handles = List.copyOf(handles);
+    boolean compacting = !resources.familyOptions(Family.META).disableAutoCompactions();
+    this.compactions = new RocksCompactions(db, this.handles, compacting);
   }
 
   /**
@@ -72,11 +68,18 @@ public final class RocksEngine implements KvEngine {
    * database that lost a file is refused, never started afresh.
    */
   public static RocksEngine open(Path directory, EngineConfig config) {
+    return open(directory, config, true);
+  }
+
+  static RocksEngine open(Path directory, EngineConfig config, boolean compacting) {
     if (isFresh(directory)) {
       create(directory, config);
     }
     var resources = RocksResources.allocate(directory, config);
     try {
+      for (var family : Family.byNumber()) {
+        resources.familyOptions(family).setDisableAutoCompactions(!compacting);
+      }
       // A database of an earlier version lacks the newer families, which are created here. Its own
       // are named in its manifest, so that a lost one is noticed.
       resources.options().setCreateIfMissing(false).setCreateMissingColumnFamilies(true);
@@ -365,17 +368,17 @@ public final class RocksEngine implements KvEngine {
           try {
             boolean all = otherBytes() <= maxOtherBytes;
             for (var family : Family.byNumber()) {
-              if (all || !WITHOUT_VERSIONS.contains(family)) {
-                db.compactRange(handle(family), null, null, rewrite);
+              if ((all || !WITHOUT_VERSIONS.contains(family))
+                  && !compactions.rewrite(handle(family))) {
+                return false;
               }
             }
+            return true;
           } catch (RocksDBException e) {
-            if (!rewrite.canceled()) {
-              throw failure("compaction", e);
-            }
+            throw failure("compaction", e);
+          } finally {
+            PrivateFiles.restrictTree(pinned.path());
           }
-          PrivateFiles.restrictTree(pinned.path());
-          return !rewrite.canceled();
         });
   }
 
@@ -389,7 +392,24 @@ public final class RocksEngine implements KvEngine {
 
   @Override
   public void cancelRewrites() {
-    use(() -> rewrite.setCanceled(true));
+    use(
+        () -> {
+          compactions.cancelRewrites();
+          return true;
+        });
+  }
+
+  @Override
+  public void allowCompactions(boolean allowed) {
+    use(
+        () -> {
+          try {
+            compactions.allow(allowed);
+            return true;
+          } catch (RocksDBException e) {
+            throw failure("changing the options", e);
+          }
+        });
   }
 
   @Override
@@ -530,7 +550,7 @@ public final class RocksEngine implements KvEngine {
       newest.close();
       durable.close();
       unlogged.close();
-      rewrite.close();
+      compactions.close();
       db.close();
       if (!readOnly) {
         PrivateFiles.restrictTree(pinned.path());

@@ -10,6 +10,11 @@ public record RocksEngines(EngineConfig config) implements EngineFactory {
   }
 
   @Override
+  public KvEngine openWithoutCompactions(Path directory) {
+    return RocksEngine.open(directory, config, false);
+  }
+
+  @Override
   public KvEngine openReadOnly(Path directory) {
     return RocksEngine.openReadOnly(directory, config);
   }

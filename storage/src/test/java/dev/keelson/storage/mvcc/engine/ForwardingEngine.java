@@ -58,6 +58,11 @@ public abstract class ForwardingEngine implements KvEngine {
   }
 
   @Override
+  public void allowCompactions(boolean allowed) {
+    sound.allowCompactions(allowed);
+  }
+
+  @Override
   public void requireSound() {
     sound.requireSound();
   }
