@@ -17,15 +17,35 @@ final class LogReplay {
   private final SegmentIndex index;
   private final List<Entry> pending = new ArrayList<>();
   private final List<Long> pendingOffsets = new ArrayList<>();
-  private final boolean mayStepBack;
-  private HardState hardState;
+  private boolean mayStepBack;
+  private HardState hardState = HardState.INITIAL;
 
   /** Starts with the state in the first segment's header. */
   LogReplay(LogView view, SegmentIndex index, SegmentHeader first) {
-    this.view = view;
-    this.index = index;
+    this(view, index);
     this.mayStepBack = !first.start();
     this.hardState = first.hardState();
+  }
+
+  /** Starts without a known state; see {@link #restartAt} and {@link #restartAfter}. */
+  LogReplay(LogView view, SegmentIndex index) {
+    this.view = view;
+    this.index = index;
+  }
+
+  /** Drops all entries, and continues with the state in a segment's header. */
+  void restartAt(SegmentHeader header) throws IOException {
+    restartAfter(header.last());
+    mayStepBack = !header.start();
+    hardState = header.hardState();
+  }
+
+  /** Drops all entries, because those up to this position cannot be read. */
+  void restartAfter(LogPosition lost) throws IOException {
+    dropPending();
+    view.reset(lost);
+    index.clearPoints();
+    mayStepBack = true;
   }
 
   LogPosition last() {

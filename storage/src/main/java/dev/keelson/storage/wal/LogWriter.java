@@ -1,14 +1,12 @@
 package dev.keelson.storage.wal;
 
 import dev.keelson.machine.disk.Disk;
-import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.HardState;
 import dev.keelson.raft.Invariant;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.storage.wal.SegmentOutput.WriteBuffers;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -31,9 +29,8 @@ final class LogWriter implements AutoCloseable {
   private SegmentSource source;
 
   private SegmentOutput output;
-  private RecordCodec codec;
+  private RecordWriter records;
   private long sequence;
-  private int chain;
   private LogPosition last;
   private HardState hardState;
 
@@ -69,8 +66,7 @@ final class LogWriter implements AutoCloseable {
     this.source = new SegmentsOnDemand(disk, directory);
     this.sequence = tail.sequence();
     this.output = tail.output();
-    this.codec = new RecordCodec(identity, sequence);
-    this.chain = tail.chain();
+    this.records = new RecordWriter(identity, sequence, output, tail.chain());
     this.durableEnd = tail.durableEnd();
     this.syncedEnd =
         SyncedEnd.open(disk, directory, identity, new SyncedEnd.Position(sequence, durableEnd));
@@ -107,13 +103,11 @@ final class LogWriter implements AutoCloseable {
     rollUnlessFits(entries);
     for (Entry entry : entries) {
       index.entryAt(entry.index(), sequence, output.end());
-      codec.begin(RecordType.ENTRY, entry.type().number(), entry.index(), entry.term());
-      putRecord(entry.payload());
+      records.entry(entry, durableEnd);
       last = entry.position();
     }
     hardState = newHardState;
-    codec.begin(RecordType.HARD_STATE, 0, hardState.commit(), hardState.term());
-    putRecord(Bytes.wrap(longBytes(hardState.votedFor())));
+    records.hardState(hardState, durableEnd);
     unsynced = true;
     if (!nextSegmentRequested && output.end() > config.segmentBytes() / 2) {
       nextSegmentRequested = true;
@@ -159,7 +153,7 @@ final class LogWriter implements AutoCloseable {
     hardState = newHardState;
     continueIn(header, fresh);
     for (SegmentName segment : old) {
-      disk.delete(directory.resolve(segment.fileName()));
+      delete(segment);
     }
     disk.syncDirectory(directory);
     done();
@@ -171,14 +165,31 @@ final class LogWriter implements AutoCloseable {
     sync();
     begin();
     List<SegmentName> segments = index.segments();
-    for (int i = 0;
-        i + 1 < segments.size() && segments.get(i + 1).firstIndex() - 1 <= upToIndex;
-        i++) {
-      disk.delete(directory.resolve(segments.get(i).fileName()));
+    // After entries were replaced, the first indexes of the segments need not ascend.
+    int kept = segments.size() - 1;
+    while (kept > 0 && segments.get(kept).firstIndex() - 1 > upToIndex) {
+      kept--;
+    }
+    for (SegmentName segment : segments.subList(0, kept)) {
+      delete(segment);
       // One by one: a crash may undo some deletions, but leaves no gap.
       disk.syncDirectory(directory);
-      index.removeOldest(segments.get(i));
+      index.removeOldest(segment);
     }
+    done();
+  }
+
+  private void delete(SegmentName segment) throws IOException {
+    Path path = directory.resolve(segment.fileName());
+    if (disk.exists(path)) {
+      disk.delete(path);
+    }
+  }
+
+  /** Continues in a new segment, even if the present one is empty: its header may be corrupt. */
+  void roll() throws IOException {
+    begin();
+    sealAndContinue();
     done();
   }
 
@@ -244,7 +255,7 @@ final class LogWriter implements AutoCloseable {
     Invariant.check(
         bytes <= MAX_APPEND_BYTES, "an append of %d bytes exceeds the size limit", bytes);
     if (output.end() > SegmentHeader.BYTES && output.end() + bytes > config.segmentBytes()) {
-      roll();
+      sealAndContinue();
     }
   }
 
@@ -254,13 +265,13 @@ final class LogWriter implements AutoCloseable {
    * So the new header proves the records before it, the seal proves the new file, and records there
    * prove the seal.
    */
-  private void roll() throws IOException {
+  private void sealAndContinue() throws IOException {
     syncOutput();
     var header =
-        new SegmentHeader(identity, sequence + 1, last, hardState, false, output.end(), chain);
+        new SegmentHeader(
+            identity, sequence + 1, last, hardState, false, output.end(), records.chain());
     SegmentOutput next = factory.create(source, header);
-    codec.begin(RecordType.SEAL, 0, header.sequence(), 0);
-    putRecord(Bytes.EMPTY);
+    records.seal(header.sequence(), durableEnd);
     output.sync();
     output.close();
     continueIn(header, next);
@@ -270,8 +281,7 @@ final class LogWriter implements AutoCloseable {
     index.addSegment(header.name());
     output = next;
     sequence = header.sequence();
-    codec = new RecordCodec(identity, sequence);
-    chain = header.chain();
+    records = new RecordWriter(identity, sequence, output, header.chain());
     durableEnd = SegmentHeader.BYTES;
     unsynced = false;
     nextSegmentRequested = false;
@@ -282,19 +292,6 @@ final class LogWriter implements AutoCloseable {
     durableEnd = output.end();
     syncedEnd.record(new SyncedEnd.Position(sequence, durableEnd));
     unsynced = false;
-  }
-
-  /** Writes the header that was begun in the codec, and its payload. */
-  private void putRecord(Bytes payload) throws IOException {
-    codec.payload(payload);
-    chain = codec.end(output.end(), chain, durableEnd);
-    output.put(codec.headerBytes(), 0, RecordHeader.BYTES);
-    output.put(payload.backingArray(), payload.backingOffset(), payload.length());
-    output.putZeros(RecordHeader.padding(payload.length()));
-  }
-
-  private static byte[] longBytes(long value) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
   }
 
   /** Marks the log as failed until the work is done, so that any failure leaves it so. */

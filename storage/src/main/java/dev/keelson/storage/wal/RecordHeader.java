@@ -1,5 +1,7 @@
 package dev.keelson.storage.wal;
 
+import dev.keelson.raft.LogPosition;
+
 /**
  * What stands before a record's payload.
  *
@@ -38,6 +40,11 @@ record RecordHeader(
 
   /** More than any append of the core; a larger length is damage. */
   static final int MAX_PAYLOAD_BYTES = 1 << 28;
+
+  /** The position of an entry. */
+  LogPosition position() {
+    return new LogPosition(term, index);
+  }
 
   /** The length of the whole record with its padding. */
   long recordBytes() {

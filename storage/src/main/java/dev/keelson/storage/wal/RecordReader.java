@@ -51,6 +51,10 @@ final class RecordReader {
     return codec.decode(window.at(at, RecordHeader.BYTES), at);
   }
 
+  void seek(long at) {
+    offset = at;
+  }
+
   /** Moves past this record. */
   void skip(RecordHeader header) {
     offset += header.recordBytes();

@@ -22,23 +22,36 @@ record SegmentList(List<SegmentHeader> live, List<SegmentName> overtaken) {
   }
 
   static SegmentList read(Disk disk, Path directory, WalIdentity identity) throws IOException {
+    List<SegmentName> names = names(disk, directory);
+    var live = new ArrayList<SegmentHeader>();
+    for (SegmentName name : names.reversed()) {
+      boolean isOvertaken = !live.isEmpty() && live.getFirst().start();
+      Path file = directory.resolve(name.fileName());
+      try {
+        SegmentHeader header = decodeHeader(readHeader(disk, file), file, name, identity);
+        if (!isOvertaken) {
+          live.addFirst(header);
+        }
+      } catch (WalException.Corrupt | Disk.ReadException e) {
+        // An overtaken segment is read only to avoid deleting a file of another log.
+        if (!isOvertaken) {
+          throw e;
+        }
+      }
+    }
+    checkSequences(directory, live);
+    return new SegmentList(live, names.subList(0, names.size() - live.size()));
+  }
+
+  /** The names of all segments, oldest first. */
+  static List<SegmentName> names(Disk disk, Path directory) throws IOException {
     var names = new ArrayList<SegmentName>();
     for (String fileName : disk.list(directory)) {
       if (fileName.endsWith(SegmentName.SUFFIX)) {
         names.add(parse(directory, fileName));
       }
     }
-    var headers = new ArrayList<SegmentHeader>();
-    for (SegmentName name : names) {
-      headers.add(readHeader(disk, directory.resolve(name.fileName()), name, identity));
-    }
-    int start = 0;
-    for (int i = 0; i < headers.size(); i++) {
-      start = headers.get(i).start() ? i : start;
-    }
-    List<SegmentHeader> live = headers.subList(start, headers.size());
-    checkSequences(directory, live);
-    return new SegmentList(live, names.subList(0, start));
+    return names;
   }
 
   private static SegmentName parse(Path directory, String fileName) throws WalException {
@@ -49,14 +62,18 @@ record SegmentList(List<SegmentHeader> live, List<SegmentName> overtaken) {
                     directory.resolve(fileName), "the name is not a valid segment name"));
   }
 
-  private static SegmentHeader readHeader(
-      Disk disk, Path file, SegmentName name, WalIdentity identity) throws IOException {
+  static ByteBuffer readHeader(Disk disk, Path file) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
     try (DiskFile opened = disk.open(file, Disk.Mode.READ)) {
       opened.read(bytes, 0);
     }
+    return bytes.flip();
+  }
+
+  static SegmentHeader decodeHeader(
+      ByteBuffer bytes, Path file, SegmentName name, WalIdentity identity) throws WalException {
     SegmentHeader header =
-        switch (SegmentHeader.decode(bytes.flip())) {
+        switch (SegmentHeader.decode(bytes)) {
           case SegmentHeader.Reading.Valid(var valid) -> valid;
           case SegmentHeader.Reading.OtherVersion(int version) ->
               throw new WalException.UnknownVersion(file, version, SegmentHeader.VERSION);

@@ -5,7 +5,11 @@ import dev.keelson.raft.Entry;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +27,7 @@ final class SegmentReader implements AutoCloseable {
   private final Path directory;
   private final WalIdentity identity;
   private final SegmentIndex index;
+  private final Map<SegmentName, Set<Long>> correctedBits = new HashMap<>();
   private @Nullable Open open;
 
   private record Open(SegmentName name, Path path, SegmentWindow window) {}
@@ -90,13 +95,18 @@ final class SegmentReader implements AutoCloseable {
     return expected;
   }
 
+  /** The bits of a segment that this reader inverts. Only {@link WalSalvage} adds any. */
+  Set<Long> correctedBits(SegmentName name) {
+    return correctedBits.computeIfAbsent(name, unused -> new HashSet<>());
+  }
+
   private Open open(SegmentName name) throws IOException {
     Open current = open;
     if (current == null || !current.name().equals(name)) {
       close();
       Path path = directory.resolve(name.fileName());
-      current =
-          new Open(name, path, new SegmentWindow(disk.open(path, Disk.Mode.READ), WINDOW_BYTES));
+      var window = new SegmentWindow(disk.open(path, Disk.Mode.READ), WINDOW_BYTES);
+      current = new Open(name, path, window.correcting(correctedBits.getOrDefault(name, Set.of())));
       open = current;
     }
     return current;

@@ -8,7 +8,7 @@ import java.util.Optional;
 /** Reads one segment from its header to the first invalid record. */
 final class SegmentScan {
   private final Path path;
-  private final SegmentHeader header;
+  private final long sequence;
   private final RecordReader reader;
   private final LogReplay replay;
 
@@ -22,13 +22,22 @@ final class SegmentScan {
 
   SegmentScan(Path path, SegmentHeader header, SegmentWindow window, LogReplay replay)
       throws IOException {
-    this.path = path;
-    this.header = header;
-    this.replay = replay;
-    this.reader =
+    this(
+        path,
+        header.sequence(),
         new RecordReader(
-            window, new RecordCodec(header.identity(), header.sequence()), SegmentHeader.BYTES);
-    this.chain = header.chain();
+            window, new RecordCodec(header.identity(), header.sequence()), SegmentHeader.BYTES),
+        header.chain(),
+        replay);
+  }
+
+  /** Starts at the reader's offset, after a record with this checksum. */
+  SegmentScan(Path path, long sequence, RecordReader reader, int chain, LogReplay replay) {
+    this.path = path;
+    this.sequence = sequence;
+    this.replay = replay;
+    this.reader = reader;
+    this.chain = chain;
     this.dataChain = chain;
   }
 
@@ -43,6 +52,32 @@ final class SegmentScan {
     }
   }
 
+  /**
+   * As {@link #run}, but an entry with a corrupt payload before this offset is dropped together
+   * with all earlier entries.
+   */
+  void runDroppingBefore(long syncedEnd) throws IOException {
+    run();
+    while (completeEnd < syncedEnd) {
+      RecordHeader lost = reader.headerAt(end()).orElse(null);
+      if (lost == null || lost.type() != RecordType.ENTRY || lost.previous() != chain) {
+        throw corrupt("the segment was synced up to offset " + syncedEnd);
+      }
+      replay.restartAfter(lost.position());
+      chain = lost.checksum();
+      reader.skip(lost);
+      run();
+    }
+  }
+
+  /** Whether the next segment began with the state at the end of this scan. */
+  boolean isContinuedBy(SegmentHeader next) {
+    return end() == next.previousEnd()
+        && chain == next.previousChain()
+        && replay.last().equals(next.last())
+        && replay.hardState().equals(next.hardState());
+  }
+
   private void take(RecordHeader record) throws IOException {
     long offset = reader.offset();
     long next = offset + record.recordBytes();
@@ -55,7 +90,7 @@ final class SegmentScan {
           case HARD_STATE -> {
             dataEnd = next;
             yield record.payloadLength() == Long.BYTES
-                ? replay.hardState(reader.hardState(record), header.sequence())
+                ? replay.hardState(reader.hardState(record), sequence)
                 : Optional.of("invalid hard state record of " + record.payloadLength() + " bytes");
           }
           case DURABLE_MARK -> {
@@ -129,7 +164,7 @@ final class SegmentScan {
   }
 
   boolean isProven(SyncedEnd.Position synced) {
-    return dataEnd <= Math.max(provenEnd, synced.offsetIn(header.sequence()));
+    return dataEnd <= Math.max(provenEnd, synced.offsetIn(sequence));
   }
 
   /**
@@ -138,7 +173,7 @@ final class SegmentScan {
    * @param synced empty for the WAL of an earlier release, which also writes headers over its marks
    */
   void refuseIfEndIsCorrupt(Optional<SyncedEnd.Position> synced) throws IOException {
-    long syncedEnd = synced.orElse(SyncedEnd.Position.UNKNOWN).offsetIn(header.sequence());
+    long syncedEnd = synced.orElse(SyncedEnd.Position.UNKNOWN).offsetIn(sequence);
     if (syncedEnd > completeEnd) {
       throw corrupt("the segment was synced up to offset " + syncedEnd);
     }

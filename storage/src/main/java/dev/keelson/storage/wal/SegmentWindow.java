@@ -4,6 +4,7 @@ import dev.keelson.machine.disk.DiskFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Set;
 
 /** A moving window on a file, in one buffer that grows only for a larger record. */
 final class SegmentWindow implements AutoCloseable {
@@ -19,6 +20,7 @@ final class SegmentWindow implements AutoCloseable {
   private final DiskFile file;
   private ByteBuffer buffer;
   private long start;
+  private Set<Long> correctedBits = Set.of();
 
   /** Opens a window of at most this many bytes, fewer if the file is smaller. */
   SegmentWindow(DiskFile file, int windowBytes) throws IOException {
@@ -29,6 +31,27 @@ final class SegmentWindow implements AutoCloseable {
 
   SegmentWindow(DiskFile file) throws IOException {
     this(file, WINDOW_BYTES);
+  }
+
+  /** Presents the bits at these positions inverted. {@link #flip} changes the set. */
+  SegmentWindow correcting(Set<Long> bits) {
+    correctedBits = bits;
+    return this;
+  }
+
+  /** Inverts a bit for all later reads, or undoes that. The file is not changed. */
+  void flip(long bit) {
+    if (!correctedBits.remove(bit)) {
+      correctedBits.add(bit);
+    }
+    flipInBuffer(bit);
+  }
+
+  private void flipInBuffer(long bit) {
+    long at = bit / Byte.SIZE - start;
+    if (at >= 0 && at < buffer.limit()) {
+      buffer.put((int) at, (byte) (buffer.get((int) at) ^ (1 << (bit % Byte.SIZE))));
+    }
   }
 
   long size() throws IOException {
@@ -62,6 +85,7 @@ final class SegmentWindow implements AutoCloseable {
     start = offset;
     int read = file.read(buffer, offset);
     buffer.flip();
+    correctedBits.forEach(this::flipInBuffer);
     if (read < bytes) {
       throw new EOFException(
           "unexpected end of file while reading " + bytes + " bytes at offset " + offset);

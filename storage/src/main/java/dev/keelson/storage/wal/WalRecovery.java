@@ -70,7 +70,7 @@ final class WalRecovery {
 
   private Opened create() throws IOException {
     SyncedEnd.delete(disk, directory);
-    deleteTemporaries();
+    deleteTemporaries(disk, directory);
     var header =
         new SegmentHeader(setup.identity(), 1, LogPosition.ZERO, HardState.INITIAL, true, 0, 0);
     var factory = new SegmentFactory(disk, directory, setup.config(), setup.buffers());
@@ -108,7 +108,7 @@ final class WalRecovery {
               scan.sealedFor(),
               header.name().fileName() + " is sealed and refers to it as the next segment");
         }
-        checkFollows(scan, replay, live.get(i + 1));
+        checkFollows(scan, live.get(i + 1));
       }
     }
     throw new IllegalStateException("the last segment was not validated");
@@ -132,16 +132,11 @@ final class WalRecovery {
     }
   }
 
-  private static void checkFollows(SegmentScan scan, LogReplay replay, SegmentHeader next)
-      throws WalException {
+  private static void checkFollows(SegmentScan scan, SegmentHeader next) throws WalException {
     if (scan.sealedFor() == 0) {
       throw scan.corrupt("no valid record, but " + next.name().fileName() + " follows");
     }
-    if (scan.sealedFor() != next.sequence()
-        || scan.end() != next.previousEnd()
-        || scan.chain() != next.previousChain()
-        || !replay.last().equals(next.last())
-        || !replay.hardState().equals(next.hardState())) {
+    if (scan.sealedFor() != next.sequence() || !scan.isContinuedBy(next)) {
       throw scan.corrupt(next.name().fileName() + " does not continue this segment");
     }
   }
@@ -175,13 +170,16 @@ final class WalRecovery {
       HardState found,
       boolean torn)
       throws IOException {
+    if (!segments.overtaken().isEmpty()) {
+      disk.syncDirectory(directory); // the name of the segment that replaces them
+    }
     for (SegmentName overtaken : segments.overtaken()) {
       disk.delete(directory.resolve(overtaken.fileName()));
     }
     for (SegmentHeader segment : unused) {
       disk.delete(pathOf(segment));
     }
-    deleteTemporaries();
+    deleteTemporaries(disk, directory);
     // Always: the run before may have ended before its file names were durable.
     disk.syncDirectory(directory);
     if (scan.end() == SegmentHeader.BYTES) {
@@ -308,7 +306,7 @@ final class WalRecovery {
     disk.link(original, directory.resolve(original.getFileName() + ASIDE_SUFFIX));
   }
 
-  private void deleteTemporaries() throws IOException {
+  static void deleteTemporaries(Disk disk, Path directory) throws IOException {
     for (String name : disk.list(directory)) {
       if (name.endsWith(SegmentSource.TEMPORARY_SUFFIX)) {
         disk.delete(directory.resolve(name));

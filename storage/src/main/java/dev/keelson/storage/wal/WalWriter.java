@@ -18,9 +18,9 @@ import java.util.concurrent.CompletionException;
  * writes them and syncs once: batches grow with the load. The log as it was submitted, durable or
  * not, is {@link #log()}.
  *
- * <p>Only the core's thread may call {@code submit}, {@code reset}, {@code release} and the log.
- * Any thread may ask for capacity and progress. Close the writer when the core's thread has
- * stopped.
+ * <p>Only the core's thread may call {@code submit}, {@code reset}, {@code roll}, {@code release}
+ * and the log. Any thread may ask for capacity and progress. Close the writer when the core's
+ * thread has stopped.
  *
  * <p>After any failure of a write or sync the listener is called once, and the files are never
  * touched again.
@@ -98,7 +98,7 @@ public final class WalWriter implements AutoCloseable {
     return true;
   }
 
-  /** The number of appends, releases and resets that wait for the worker. */
+  /** The number of requests that wait for the worker. */
   public int queued() {
     return queue.size();
   }
@@ -106,6 +106,16 @@ public final class WalWriter implements AutoCloseable {
   /** The duration of the worker's present batch; 0 if it has none. */
   public long busyNanos() {
     return busy ? Math.max(0, clock.nanoTime() - busySinceNanos) : 0;
+  }
+
+  /**
+   * Makes the worker continue in a new segment, so that a later release of the present last index
+   * deletes all older segments. Reads none of them, so they may be corrupt or missing.
+   *
+   * @return false if the log has failed or is closed
+   */
+  public boolean roll() {
+    return put(new WriteRequest.Roll());
   }
 
   /** Releases the log up to this index; the worker deletes the files later. */
@@ -156,6 +166,7 @@ public final class WalWriter implements AutoCloseable {
           writer.write(append.entries(), append.hardState());
           gathered.add(append);
         }
+        case WriteRequest.Roll() -> writer.roll();
         case WriteRequest.Release(long upToIndex) -> writer.release(upToIndex);
         case WriteRequest.Reset(var base, var hardState, var done) -> {
           settle(gathered);

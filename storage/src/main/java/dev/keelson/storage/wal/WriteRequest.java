@@ -28,6 +28,8 @@ sealed interface WriteRequest {
       long payloadBytes)
       implements WriteRequest {}
 
+  record Roll() implements WriteRequest {}
+
   record Release(long upToIndex) implements WriteRequest {}
 
   record Reset(LogPosition base, HardState hardState, CompletableFuture<Void> done)

@@ -47,6 +47,9 @@ final class LogWorkload {
       release(wal);
     } else if (choice < 95) {
       reset(wal);
+    } else if (choice < 97) {
+      wal.writer().roll();
+      nowDurable();
     } else {
       moveHardState(wal);
     }

@@ -59,6 +59,20 @@ class WalWriterTest {
   }
 
   @Test
+  void releaseAfterARollDeletesAllOlderSegments() throws IOException {
+    WalWriter writer = start(WalConfig.DEFAULT);
+    writer.submit(1, entries(1, 1, 3, 10), TERM_ONE, true);
+
+    assertThat(writer.roll()).isTrue();
+    writer.submit(2, entries(1, 4, 4, 10), TERM_ONE, true);
+    writer.release(3);
+
+    writer.close();
+    assertThat(SegmentList.names(disk, DIRECTORY)).containsExactly(new SegmentName(2, 4));
+    assertThat(LogState.of(open(WalConfig.DEFAULT)).entries()).isEqualTo(entries(1, 4, 4, 10));
+  }
+
+  @Test
   void allThatGatheredDuringASyncSharesTheNextOne() throws IOException {
     var inSync = new CountDownLatch(1);
     var goOn = new CountDownLatch(1);
