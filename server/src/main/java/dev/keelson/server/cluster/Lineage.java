@@ -42,6 +42,11 @@ public final class Lineage {
     return table.isRemoved(id) && successor(table, id).isEmpty();
   }
 
+  /** As {@link #replacedVoter}, but also while the old id has not been removed yet. */
+  public static boolean succeedsVoter(MemberTable table, long id) {
+    return replacedVoter(table, id) || ((id & VOTER) != 0 && !relatives(table, id).isEmpty());
+  }
+
   /** Whether this id has replaced a voter, even if it has not been promoted yet. */
   public static boolean replacedVoter(MemberTable table, long id) {
     return (id & VOTER) != 0 && table.removed().stream().anyMatch(old -> areRelated(old, id));

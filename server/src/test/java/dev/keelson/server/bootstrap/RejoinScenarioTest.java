@@ -2,11 +2,24 @@ package dev.keelson.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.ClusterGrpc;
+import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
+import dev.keelson.api.etcdserverpb.LeaseGrpc;
+import dev.keelson.api.etcdserverpb.LeaseKeepAliveRequest;
+import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.MemberUpdateRequest;
+import dev.keelson.api.etcdserverpb.StatusRequest;
+import dev.keelson.api.etcdserverpb.WatchCreateRequest;
+import dev.keelson.api.etcdserverpb.WatchGrpc;
+import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.server.StartException;
+import dev.keelson.server.TestClient;
 import dev.keelson.server.TestCluster;
+import io.grpc.CallOptions;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -75,6 +88,53 @@ class RejoinScenarioTest {
       cluster.stop(0);
       assertThat(cluster.client(2).put("with its vote", "1")).isPositive();
       assertThat(cluster.client(2).get("k")).isEqualTo("1");
+    }
+  }
+
+  /** The port holds the first connection until the member has caught up, before its promotion. */
+  @Test
+  void aFormerVoterServesClientsWhileItIsALearner() throws StartException, IOException {
+    try (var cluster = cluster()) {
+      var grant = LeaseGrantRequest.newBuilder().setTTL(600).build();
+      long lease = cluster.client(0).leases().leaseGrant(grant).getID();
+      cluster.stop(2);
+      cluster.wipe(2);
+      cluster.start(2);
+
+      try (var client = soon().until(() -> connected(cluster, 2), _ -> true)) {
+        var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"));
+        var watch =
+            ClientCalls.blockingServerStreamingCall(
+                client.connection(),
+                WatchGrpc.getWatchMethod(),
+                CallOptions.DEFAULT,
+                WatchRequest.newBuilder().setCreateRequest(create).build());
+        assertThat(watch.next().getCreated()).isTrue();
+        var keepAlive =
+            ClientCalls.blockingServerStreamingCall(
+                client.connection(),
+                LeaseGrpc.getLeaseKeepAliveMethod(),
+                CallOptions.DEFAULT,
+                LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+        assertThat(keepAlive.next().getTTL()).isEqualTo(600);
+        assertThat(client.get("k")).isEqualTo("1");
+        long revision = client.put("k", "2");
+        assertThat(watch.next().getEvents(0).getKv().getModRevision()).isEqualTo(revision);
+      }
+    }
+  }
+
+  /** Uses a new channel, because one that has failed would back off past the promotion. */
+  private static TestClient connected(TestCluster cluster, int member) {
+    var client = new TestClient(cluster.clientPort(member));
+    try {
+      var _ =
+          MaintenanceGrpc.newBlockingStub(client.connection())
+              .status(StatusRequest.getDefaultInstance());
+      return client;
+    } catch (StatusRuntimeException e) {
+      client.close();
+      throw e;
     }
   }
 

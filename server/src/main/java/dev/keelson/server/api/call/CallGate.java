@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** What is asked of every call before its handler sees it (P2). */
@@ -22,8 +23,20 @@ public final class CallGate {
 
   private final Supplier<RaftStatus> status;
   private final String clusterId;
+  private final BooleanSupplier isFormerVoter;
 
+  /** For a member that has not rejoined. */
   public CallGate(Supplier<RaftStatus> status, long clusterId) {
+    this(status, clusterId, () -> false);
+  }
+
+  /**
+   * A former voter serves like a follower while it is a learner. Its clients still use its address,
+   * and etcd's Go client neither resumes a watch after a learner's refusal, nor repeats a put after
+   * UNAVAILABLE. The port admits no call before the store has caught up.
+   */
+  public CallGate(Supplier<RaftStatus> status, long clusterId, BooleanSupplier isFormerVoter) {
+    this.isFormerVoter = isFormerVoter;
     this.status = status;
     this.clusterId = Long.toHexString(clusterId);
   }
@@ -35,7 +48,7 @@ public final class CallGate {
       return Optional.of(EtcdError.OTHER_CLUSTER);
     }
     var now = status.get();
-    if (now.role() == Role.LEARNER && !allowedOnLearner) {
+    if (now.role() == Role.LEARNER && !allowedOnLearner && !isFormerVoter.getAsBoolean()) {
       return Optional.of(EtcdError.NOT_SUPPORTED_FOR_LEARNER);
     }
     if (Boolean.FALSE.equals(headers.get(CLIENT_API_VERSION))) {

@@ -16,6 +16,7 @@ import dev.keelson.server.api.grpc.ShedClients;
 import dev.keelson.server.api.http.ConsoleFiles;
 import dev.keelson.server.api.service.ClientServices;
 import dev.keelson.server.api.service.ServiceDependencies;
+import dev.keelson.server.cluster.Lineage;
 import java.io.IOException;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.SocketAddress;
@@ -73,7 +74,7 @@ public final class ClientPort implements AutoCloseable {
             dependencies.replica()::status, dependencies.clock(), electionTimeoutMillis);
     var environment =
         new CallEnvironment(
-            new CallGate(dependencies.replica()::status, dependencies.identity().clusterId()),
+            gate(dependencies),
             new MemoryBudget(budget),
             readPool,
             new FailureLog(dependencies.clock(), failure),
@@ -106,6 +107,14 @@ public final class ClientPort implements AutoCloseable {
         });
     loops.repeat(MemoryBudget.TICK_MILLIS, environment.memoryBudget()::tick);
     return port;
+  }
+
+  private static CallGate gate(ServiceDependencies member) {
+    var self = member.identity();
+    return new CallGate(
+        member.replica()::status,
+        self.clusterId(),
+        () -> Lineage.succeedsVoter(member.members().get(), self.memberId()));
   }
 
   private static PortServers servers(
