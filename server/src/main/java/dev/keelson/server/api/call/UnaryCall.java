@@ -329,8 +329,7 @@ final class UnaryCall<Q, R> extends ScopedCall<Q, R> implements CallContext, Ans
       transport.sendMessage(response);
       return Status.OK;
     } catch (RuntimeException e) {
-      pipeline.failed(e);
-      return Status.INTERNAL.withDescription(StorageError.of(e).callError().message());
+      return reportUnexpected(e);
     }
   }
 
@@ -360,11 +359,14 @@ final class UnaryCall<Q, R> extends ScopedCall<Q, R> implements CallContext, Ans
   }
 
   void failUnexpectedly(RuntimeException cause) {
+    close(reportUnexpected(cause));
+  }
+
+  /** Clients repeat a read on another member after UNAVAILABLE. */
+  private Status reportUnexpected(RuntimeException cause) {
     pipeline.failed(cause);
-    if (StorageError.of(cause).isBadFile()) {
-      fail(StatusCode.UNAVAILABLE, EtcdError.MEMBER_CORRUPT.message());
-    } else {
-      fail(EtcdError.INTERNAL_ERROR);
-    }
+    return StorageError.of(cause).isBadFile()
+        ? RequestPipeline.status(StatusCode.UNAVAILABLE, EtcdError.MEMBER_CORRUPT.message())
+        : RequestPipeline.status(EtcdError.INTERNAL_ERROR);
   }
 }

@@ -16,7 +16,7 @@ public record HubKeyWatch(WatchHub hub) implements KeyWatch {
     return watching::close;
   }
 
-  private record Told(Listener listener) implements WatchListener {
+  record Told(Listener listener) implements WatchListener {
     @Override
     public void changed(List<Change> changes) {
       listener.changed(changes);
@@ -24,7 +24,11 @@ public record HubKeyWatch(WatchHub hub) implements KeyWatch {
 
     @Override
     public void compacted(long compactRevision) {
-      listener.lost();
+      if (compactRevision == 0) {
+        listener.unreadable();
+      } else {
+        listener.lost();
+      }
     }
 
     @Override

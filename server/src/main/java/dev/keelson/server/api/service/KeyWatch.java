@@ -21,6 +21,11 @@ public interface KeyWatch {
     /** What comes next is compacted: nothing more is told. */
     void lost();
 
+    /** The next changes cannot be read from the store: nothing more is reported. */
+    default void unreadable() {
+      lost();
+    }
+
     /** The member has no room to follow these keys: nothing is told. */
     void refused(String reason);
   }

@@ -201,6 +201,11 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
                   }
 
                   @Override
+                  public void unreadable() {
+                    inRound(mine, () -> fail(EtcdError.MEMBER_CORRUPT));
+                  }
+
+                  @Override
                   public void refused(String reason) {
                     inRound(mine, () -> sink.fail(StatusCode.UNKNOWN, reason));
                   }
@@ -240,8 +245,10 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     return STREAM_BYTES + 2L * prefix.size() + 2L * leaderKeyBytes + waitingBytes;
   }
 
+  /** etcd sends every error as UNKNOWN. After UNAVAILABLE, clients use another member. */
   private void fail(EtcdError error) {
-    sink.fail(StatusCode.UNKNOWN, error.message());
+    boolean isCorrupt = error == EtcdError.MEMBER_CORRUPT;
+    sink.fail(isCorrupt ? StatusCode.UNAVAILABLE : StatusCode.UNKNOWN, error.message());
   }
 
   @Override

@@ -24,7 +24,7 @@ class CorruptResponseTest {
         RangeRequest.getDefaultInstance(),
         (_, _, answer) -> answer.success(RangeResponse.getDefaultInstance()));
 
-    assertNamesTheCause(call);
+    assertNamesTheCause(call, Status.Code.UNAVAILABLE);
   }
 
   @Test
@@ -34,7 +34,7 @@ class CorruptResponseTest {
     call.stream(
         WatchRequest.getDefaultInstance(), new StreamCalls().handler(StreamCalls.Manner.ECHO));
 
-    assertNamesTheCause(call);
+    assertNamesTheCause(call, Status.Code.INTERNAL);
   }
 
   private static <Q, R> ManualCall<Q, R> corrupt(MethodDescriptor<Q, R> method) {
@@ -46,9 +46,9 @@ class CorruptResponseTest {
     return call;
   }
 
-  private static void assertNamesTheCause(ManualCall<?, ?> call) {
+  private static void assertNamesTheCause(ManualCall<?, ?> call, Status.Code code) {
     call.run();
-    assertThat(call.status.getCode()).isEqualTo(Status.Code.INTERNAL);
+    assertThat(call.status.getCode()).isEqualTo(code);
     assertThat(call.status.getDescription()).isEqualTo(EtcdError.MEMBER_CORRUPT.message());
   }
 }

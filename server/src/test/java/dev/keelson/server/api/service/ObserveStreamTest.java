@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.v3electionpb.ElectionGrpc;
 import dev.keelson.api.v3electionpb.LeaderRequest;
 import dev.keelson.api.v3electionpb.LeaderResponse;
@@ -17,11 +18,14 @@ import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyRange;
+import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.Revision;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,8 +36,9 @@ class ObserveStreamTest {
 
   private final MemoryStore store = new MemoryStore();
   private final FakeReplica replica = new FakeReplica(store);
+  private Supplier<ReadView> views = store::openView;
   private final ManualCall<LeaderRequest, LeaderResponse> call =
-      new ManualCall<>(ElectionGrpc.getObserveMethod(), store::openView);
+      new ManualCall<>(ElectionGrpc.getObserveMethod(), () -> views.get());
   private final Watch watch = new Watch();
 
   @AfterEach
@@ -168,6 +173,38 @@ class ObserveStreamTest {
 
     assertThat(call.status.getCode() + " " + call.status.getDescription())
         .isEqualTo("UNKNOWN etcdserver: too many requests");
+  }
+
+  @Test
+  void failedReadOfTheLeaderIsUnavailable() {
+    views =
+        () -> {
+          throw EngineException.damaged("block checksum mismatch");
+        };
+    observe();
+
+    assertEndsAsCorrupt();
+  }
+
+  @Test
+  void failedReadOfTheHistoryIsUnavailable() {
+    observe();
+    new HubKeyWatch.Told(followed()).compacted(0);
+
+    assertEndsAsCorrupt();
+  }
+
+  private void assertEndsAsCorrupt() {
+    await()
+        .pollInSameThread()
+        .until(
+            () -> {
+              call.run();
+              return String.valueOf(call.status.getDescription()).startsWith("etcdserver");
+            });
+    call.run();
+    assertThat(call.status.getCode() + " " + call.status.getDescription())
+        .isEqualTo("UNAVAILABLE " + EtcdError.MEMBER_CORRUPT.message());
   }
 
   private static final class Watch implements KeyWatch {
