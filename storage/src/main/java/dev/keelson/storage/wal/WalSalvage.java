@@ -92,7 +92,7 @@ final class WalSalvage {
   private Optional<SegmentHeader> correctedHeader(SegmentName name, Path path) throws IOException {
     ByteBuffer read = SegmentList.readHeader(disk, path);
     for (int bit = -1; bit < read.limit() * Byte.SIZE; bit++) {
-      var bytes = ByteBuffer.wrap(read.array().clone(), 0, read.limit());
+      var bytes = ByteBuffer.allocate(read.limit()).put(0, read, 0, read.limit());
       if (bit >= 0) {
         bytes.array()[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
       }

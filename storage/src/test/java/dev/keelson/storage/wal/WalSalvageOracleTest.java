@@ -152,7 +152,7 @@ class WalSalvageOracleTest {
     switch (kind) {
       case FLIPPED_BIT -> {
         bytes[at] ^= (byte) (1 << random.nextInt(8));
-        end = at + 1;
+        end = at + 1L;
       }
       case ZEROED_SECTOR -> {
         Arrays.fill(bytes, sector, sectorEnd, (byte) 0);
