@@ -1,6 +1,7 @@
 package dev.keelson.server.admin;
 
 import dev.keelson.machine.disk.Disk;
+import dev.keelson.machine.disk.StoredFiles;
 import dev.keelson.raft.EntryType;
 import dev.keelson.raft.LogReader;
 import dev.keelson.server.admin.SnapshotRestore.Restored;
@@ -40,7 +41,7 @@ public final class DirectoryRestore {
 
   /** Whether this is a Keelson data directory, in either layout. */
   public static boolean isDataDirectory(Disk disk, Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
+    if (!StoredFiles.isDirectory(directory)) {
       return false;
     }
     var state = DataDirectory.of(disk, directory, Optional.empty()).inspect();

@@ -5,6 +5,7 @@ import dev.keelson.etcd.bolt.OpenFile;
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.disk.DiskFile;
+import dev.keelson.machine.disk.StoredFiles;
 import dev.keelson.server.backup.BackupPlace.Stored;
 import dev.keelson.server.support.age.Identities;
 import java.io.BufferedOutputStream;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -28,6 +30,11 @@ import org.slf4j.LoggerFactory;
 public final class BackupDirectory implements BackupPlace {
   private static final Logger log = LoggerFactory.getLogger(BackupDirectory.class);
   private static final int BUFFER_BYTES = 1 << 20;
+  private static final String NO_SPACE = "not enough disk space: ";
+
+  /** A file system may refuse writes although it reports a few free blocks. */
+  private static final long FULL_BYTES = 1 << 20;
+
   private static final Pace PACE = new Pace(5, 1);
 
   /** Ends the names of files that are not whole. */
@@ -87,9 +94,13 @@ public final class BackupDirectory implements BackupPlace {
 
   @Override
   public List<String> folders(String prefix) throws IOException {
-    return disk.list(directory).stream()
-        .filter(name -> name.startsWith(prefix) && Files.isDirectory(directory.resolve(name)))
-        .toList();
+    var found = new ArrayList<String>();
+    for (String name : disk.list(directory)) {
+      if (name.startsWith(prefix) && StoredFiles.isDirectory(directory.resolve(name))) {
+        found.add(name);
+      }
+    }
+    return found;
   }
 
   /** Empty if the file does not exist: another member may have deleted it just now. */
@@ -117,6 +128,8 @@ public final class BackupDirectory implements BackupPlace {
       verify(part, sum, image.isEncrypted(), reading);
       disk.rename(part, directory.resolve(name));
       disk.syncDirectory(directory);
+    } catch (IOException e) {
+      throw withLackOfSpace(e);
     } finally {
       deleteIfThere(part);
     }
@@ -136,8 +149,7 @@ public final class BackupDirectory implements BackupPlace {
     long free = disk.usableBytes(directory);
     if (free < bytes) {
       throw new IOException(
-          "not enough disk space: the backup needs %d bytes, but %d are free"
-              .formatted(bytes, free));
+          NO_SPACE + "the backup needs %d bytes, but %d are free".formatted(bytes, free));
     }
   }
 
@@ -225,6 +237,27 @@ public final class BackupDirectory implements BackupPlace {
 
   @Override
   public void append(String name, byte[] part) throws IOException {
+    try {
+      appendAndSync(name, part);
+    } catch (IOException e) {
+      throw withLackOfSpace(e);
+    }
+  }
+
+  /** Names a full disk as the cause, because the C library may have translated its own message. */
+  private IOException withLackOfSpace(IOException failure) {
+    try {
+      return failure instanceof AccessDeniedException
+              || String.valueOf(failure.getMessage()).startsWith(NO_SPACE)
+              || disk.usableBytes(directory) >= FULL_BYTES
+          ? failure
+          : new IOException(NO_SPACE + failure.getMessage(), failure);
+    } catch (IOException e) {
+      return failure;
+    }
+  }
+
+  private void appendAndSync(String name, byte[] part) throws IOException {
     if (growing.isEmpty() || !growing.get().name.equals(name)) {
       endGrowing();
       DataDirectoryLock.createDurably(disk, directory);

@@ -1,6 +1,7 @@
 package dev.keelson.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.SimulatedDisk;
@@ -37,6 +38,18 @@ class BackupDirectoryTest {
 
     assertThat(backup).doesNotExist();
     assertThat(archived).hasBinaryContent(content);
+  }
+
+  /** Retention looks for these words, and the C library's own depend on the language. */
+  @Test
+  void writeToAFullDiskNamesTheLackOfSpace() throws IOException {
+    var disk = new SimulatedDisk(1);
+    disk.limitTo(10);
+
+    try (var place = new BackupDirectory(disk, directory)) {
+      assertThatThrownBy(() -> place.append("changes", new byte[100]))
+          .hasMessageStartingWith("not enough disk space");
+    }
   }
 
   @Test

@@ -35,9 +35,7 @@ class StorageErrorTest {
 
   @Test
   void onlyAFailedReadLeavesTheStoreUsable() {
-    assertThat(
-            StorageError.of(new EngineException("While pread offset 0: Input/output error"))
-                .isBadFile())
+    assertThat(StorageError.of(EngineException.unreadable("Input/output error")).isBadFile())
         .isTrue();
     assertThat(
             StorageError.of(new EngineException("While appending to file: Input/output error"))

@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
  * files below a directory, or makes them fail.
  */
 final class WatchedProcess {
-  private static final Path SHIM = Path.of("src/test/c/file-journal.c");
   private static final Path NOWHERE = Path.of("/dev/null");
 
   private final Path scratch;
@@ -29,9 +28,16 @@ final class WatchedProcess {
   WatchedProcess(Path scratch) throws Exception {
     this.scratch = scratch;
     this.root = Files.createDirectory(scratch.resolve("watched")).toRealPath();
-    this.library = scratch.resolve("file-journal.so");
+    this.library = compile("file-journal", scratch);
+  }
+
+  /** Returns the library of a file in {@code src/test/c}. */
+  static Path compile(String name, Path scratch) throws Exception {
     assumeTrue(isThere("cc"), "needs a C compiler: Debian's packages gcc and libc6-dev");
-    run(new ProcessBuilder("cc", "-shared", "-fPIC", "-O1", "-o", library + "", SHIM + ""));
+    Path library = scratch.resolve(name + ".so");
+    String source = "src/test/c/" + name + ".c";
+    run(new ProcessBuilder("cc", "-shared", "-fPIC", "-O1", "-o", library + "", source), scratch);
+    return library;
   }
 
   private static boolean isThere(String program) {
@@ -64,10 +70,10 @@ final class WatchedProcess {
     process.environment().put("LD_PRELOAD", library.toString());
     process.environment().put("FILE_JOURNAL_ROOT", root.toString());
     process.environment().put("FILE_JOURNAL", journal.toString());
-    return run(process);
+    return run(process, scratch);
   }
 
-  private List<String> run(ProcessBuilder command) throws Exception {
+  static List<String> run(ProcessBuilder command, Path scratch) throws Exception {
     Path said = scratch.resolve("said");
     var process = command.redirectErrorStream(true).redirectOutput(said.toFile()).start();
     boolean ended = process.waitFor(300, TimeUnit.SECONDS);

@@ -1,6 +1,7 @@
 package dev.keelson.machine.disk;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -21,6 +22,7 @@ public interface Disk {
 
   DiskFile open(Path file, Mode mode) throws IOException;
 
+  /** False only if the file is missing. Any other error is thrown. */
   boolean exists(Path path) throws IOException;
 
   /** The names in a directory, ascending; empty if there is no such directory. */
@@ -77,12 +79,19 @@ public interface Disk {
     }
   }
 
-  /** The disk could not read a part of a file. That may be temporary. */
+  /** The disk has failed to open, stat, list or read a file. That may be temporary. */
   final class ReadException extends IOException {
     private static final long serialVersionUID = 1;
 
-    ReadException(Path file, IOException cause) {
-      super("failed to read " + file + ": " + cause.getMessage(), cause);
+    public ReadException(Path file, IOException cause) {
+      super(
+          "failed to read %s: %s"
+              .formatted(
+                  file,
+                  cause instanceof FileSystemException named
+                      ? named.getReason()
+                      : cause.getMessage()),
+          cause);
     }
   }
 

@@ -3,7 +3,6 @@ package dev.keelson.machine.disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
@@ -41,6 +40,14 @@ public final class PinnedDirectory implements AutoCloseable {
   }
 
   public static PinnedDirectory open(Path directory) throws IOException {
+    try {
+      return pin(directory);
+    } catch (IOException e) {
+      throw StoredFiles.classified(directory, e);
+    }
+  }
+
+  private static PinnedDirectory pin(Path directory) throws IOException {
     if (!Files.isDirectory(DESCRIPTORS)) {
       return new PinnedDirectory(directory, directory, null);
     }
@@ -118,18 +125,19 @@ public final class PinnedDirectory implements AutoCloseable {
   }
 
   void requireInPlace() throws IOException {
-    if (!identityOf(original).equals(identity)) {
-      throw new Disk.DirectoryReplacedException(original);
+    try {
+      if (!identityOf(original).equals(identity)) {
+        throw new Disk.DirectoryReplacedException(original);
+      }
+      requireSameLockFile();
+    } catch (Disk.ReadException e) {
+      // The check may be part of a write, whose failure must not count as a read error.
+      throw new IOException("failed to check " + original + ": " + readable(e.getMessage()));
     }
-    requireSameLockFile();
   }
 
   private static Optional<Object> identityOf(Path path) throws IOException {
-    try {
-      return Optional.ofNullable(Files.readAttributes(path, BasicFileAttributes.class).fileKey());
-    } catch (NoSuchFileException e) {
-      return Optional.empty();
-    }
+    return StoredFiles.attributes(path).map(BasicFileAttributes::fileKey);
   }
 
   /** Adds a user, who must close this too. */

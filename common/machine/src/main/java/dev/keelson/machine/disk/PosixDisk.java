@@ -18,6 +18,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +45,19 @@ public final class PosixDisk implements Disk {
               Set.of(
                   StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
         };
-    return new PosixFile(file, pins.at(file, path -> PrivateFiles.open(path, options)));
+    try {
+      return new PosixFile(file, pins.at(file, path -> PrivateFiles.open(path, options)));
+    } catch (IOException e) {
+      if (mode == Mode.WRITE) {
+        open(file, Mode.READ).close(); // reports a read error, unless only writing fails
+      }
+      throw mode == Mode.READ ? StoredFiles.classified(file, e) : e;
+    }
   }
 
   @Override
-  public boolean exists(Path path) {
-    return Files.exists(path);
+  public boolean exists(Path path) throws IOException {
+    return StoredFiles.exists(path);
   }
 
   @Override
@@ -58,9 +66,10 @@ public final class PosixDisk implements Disk {
       return paths.map(path -> path.getFileName().toString()).sorted().toList();
     } catch (NoSuchFileException e) {
       return List.of();
+    } catch (IOException e) {
+      throw StoredFiles.classified(directory, e);
     } catch (UncheckedIOException e) {
-      // Reading the directory failed half-way, as on a network disk that is gone.
-      throw new IOException(directory + " cannot be read", e);
+      throw StoredFiles.classified(directory, Objects.requireNonNull(e.getCause()));
     }
   }
 
@@ -86,7 +95,8 @@ public final class PosixDisk implements Disk {
     try {
       Files.createLink(added, existing);
     } catch (FileSystemException e) {
-      if (!Files.isRegularFile(existing) || Files.exists(added)) {
+      if (StoredFiles.attributes(existing).filter(BasicFileAttributes::isRegularFile).isEmpty()
+          || StoredFiles.exists(added)) {
         throw e;
       }
       Files.copy(existing, added);
@@ -105,7 +115,7 @@ public final class PosixDisk implements Disk {
   }
 
   private static void deleteAll(Path directory) throws IOException {
-    if (!Files.exists(directory)) {
+    if (!StoredFiles.exists(directory)) {
       return;
     }
     Files.walkFileTree(
@@ -141,7 +151,7 @@ public final class PosixDisk implements Disk {
   public long usableBytes(Path path) throws IOException {
     Path existing = path.toAbsolutePath();
     for (Path parent = existing.getParent(); parent != null; parent = existing.getParent()) {
-      if (Files.exists(existing)) {
+      if (StoredFiles.exists(existing)) {
         break;
       }
       existing = parent;
@@ -245,7 +255,11 @@ public final class PosixDisk implements Disk {
   private record PosixFile(Path path, FileChannel channel) implements DiskFile {
     @Override
     public long size() throws IOException {
-      return channel.size();
+      try {
+        return channel.size();
+      } catch (IOException e) {
+        throw StoredFiles.classified(path, e);
+      }
     }
 
     @Override
@@ -265,7 +279,7 @@ public final class PosixDisk implements Disk {
       try {
         return channel.read(target, position);
       } catch (IOException e) {
-        throw channel.isOpen() ? new ReadException(path, e) : e;
+        throw StoredFiles.classified(path, e);
       }
     }
 

@@ -72,6 +72,23 @@ class PosixDiskTest {
   }
 
   @Test
+  void onlyAMissingFileDoesNotExist() throws IOException {
+    Files.createFile(file);
+    Path loop = Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
+
+    assertThat(disk.exists(directory.resolve("none"))).isFalse();
+    assertThat(disk.exists(file.resolve("below/a/file"))).isFalse();
+    assertThatThrownBy(() -> disk.exists(loop)).isInstanceOf(Disk.ReadException.class);
+    assertThatThrownBy(() -> disk.list(loop)).isInstanceOf(Disk.ReadException.class);
+    assertThatThrownBy(() -> disk.open(loop, Mode.READ)).isInstanceOf(Disk.ReadException.class);
+    assertThatThrownBy(() -> disk.open(loop, Mode.WRITE)).isInstanceOf(Disk.ReadException.class);
+    assertThatThrownBy(() -> disk.open(loop.resolve("new"), Mode.CREATE))
+        .isNotInstanceOf(Disk.ReadException.class);
+    assertThatThrownBy(() -> disk.open(directory, Mode.WRITE))
+        .isNotInstanceOf(Disk.ReadException.class);
+  }
+
+  @Test
   void usableBytesAreKnownForAPathThatDoesNotExistYet() throws IOException {
     assertThat(disk.usableBytes(directory.resolve("not/yet"))).isPositive();
   }

@@ -7,6 +7,7 @@ import dev.keelson.etcd.wal.EtcdLog;
 import dev.keelson.etcd.wal.EtcdRequest;
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
+import dev.keelson.machine.disk.StoredFiles;
 import dev.keelson.raft.RandomSource;
 import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.state.apply.StateImport;
@@ -59,14 +60,14 @@ public final class EtcdMember {
     Path snapshots = home.resolve(SNAPSHOTS);
     try (var files = Files.list(snapshots)) {
       if (files.noneMatch(file -> file.toString().endsWith(RECEIVED))
-          || !Files.isDirectory(home.resolve(LOG))) {
+          || !StoredFiles.isDirectory(home.resolve(LOG))) {
         return own;
       }
     }
     try (var database = EtcdStore.open(own)) {
       long index = EtcdLog.open(home.resolve(LOG), database.consistentIndex()).snapshotIndex();
       Path received = snapshots.resolve("%016x%s".formatted(index, RECEIVED));
-      return index > database.consistentIndex() && Files.exists(received) ? received : own;
+      return index > database.consistentIndex() && StoredFiles.exists(received) ? received : own;
     }
   }
 

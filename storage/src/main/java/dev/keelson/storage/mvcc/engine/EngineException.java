@@ -1,5 +1,6 @@
 package dev.keelson.storage.mvcc.engine;
 
+import dev.keelson.machine.disk.Disk;
 import java.io.IOException;
 
 /**
@@ -9,38 +10,51 @@ import java.io.IOException;
 public final class EngineException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final boolean damage;
+  private enum Kind {
+    DAMAGE,
+    READ_ERROR,
+    OTHER
+  }
+
+  private final Kind kind;
 
   public EngineException(String message, Throwable cause) {
-    this(message, cause, false);
+    this(message, cause, cause instanceof Disk.ReadException ? Kind.READ_ERROR : Kind.OTHER);
   }
 
   public EngineException(String message) {
     super(message);
-    this.damage = false;
+    this.kind = Kind.OTHER;
   }
 
-  private EngineException(String message, Throwable cause, boolean damage) {
+  private EngineException(String message, Throwable cause, Kind kind) {
     super(message, cause);
-    this.damage = damage;
+    this.kind = kind;
   }
 
   static EngineException damaged(String message, Throwable cause) {
-    return new EngineException(message, cause, true);
+    return new EngineException(message, cause, Kind.DAMAGE);
   }
 
   public static EngineException damaged(String message) {
-    return new EngineException(message, new IOException(message), true);
+    return damaged(message, new IOException(message));
   }
 
-  /** Whether the disk failed to read a file. RocksDB reports that only in its message. */
+  static EngineException unreadable(String message, Throwable cause) {
+    return new EngineException(message, cause, Kind.READ_ERROR);
+  }
+
+  public static EngineException unreadable(String message) {
+    return unreadable(message, new IOException(message));
+  }
+
+  /** Whether the disk has failed to open, stat or read a file. That may be temporary. */
   public boolean isReadError() {
-    return String.valueOf(getMessage())
-        .matches("(?s).*(While (pread|reading) |for random read.*Input/output error).*");
+    return kind == Kind.READ_ERROR;
   }
 
   /** Whether files are missing or damaged: another start would not help. */
   public boolean isDamage() {
-    return damage;
+    return kind == Kind.DAMAGE;
   }
 }

@@ -1,4 +1,4 @@
 package dev.keelson.storage.mvcc.engine;
 
-/** A file of an engine that never changes once it is written. */
+/** A file of an engine. Its first {@code bytes} never change. */
 public record EngineFile(String name, long bytes) {}

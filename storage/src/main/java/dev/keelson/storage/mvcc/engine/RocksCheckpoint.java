@@ -4,6 +4,7 @@ import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.disk.PinnedDirectory;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.disk.PrivateFiles;
+import dev.keelson.machine.disk.StoredFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,15 +25,14 @@ final class RocksCheckpoint {
         Objects.equals(target.getParent(), store.original().getParent())
             ? store.path().resolve("..").resolve(target.getFileName())
             : target;
+    String operation = "failed to create a checkpoint in " + target;
     try {
       linkOrCopy(db, store.path(), path);
       PrivateFiles.restrictTree(path);
-    } catch (RocksDBException | IOException e) {
-      String message =
-          "failed to create a checkpoint in " + target + ": " + store.readable(e.getMessage());
-      throw e instanceof RocksDBException failed && RocksEngine.isDamage(failed)
-          ? EngineException.damaged(message, e)
-          : new EngineException(message, e);
+    } catch (RocksDBException e) {
+      throw RocksErrors.of(operation, e, store);
+    } catch (IOException e) {
+      throw new EngineException(operation + ": " + store.readable(e.getMessage()), e);
     }
   }
 
@@ -42,8 +42,7 @@ final class RocksCheckpoint {
       checkpoint.createCheckpoint(target.toString());
     } catch (RocksDBException e) {
       // RocksDB copies after some errors, but not after the EPERM of a file system without links.
-      if (!String.valueOf(e.getMessage())
-          .matches("(?s).*link file.*(not permitted|not implemented).*")) {
+      if (!RocksErrors.isLinkError(e) || RocksErrors.isMissingFile(e)) {
         throw e;
       }
       copy(db, store, target);
@@ -61,15 +60,18 @@ final class RocksCheckpoint {
       var disk = new PosixDisk();
       disk.createDirectories(target);
       for (String name : names) {
-        if (name.startsWith("MANIFEST")) {
+        if (name.startsWith(RocksManifest.PREFIX)) {
           // The database may have extended or replaced its manifest since it listed the files.
           var manifest = ByteBuffer.allocate(Math.toIntExact(live.manifestFileSize));
           try (var file = disk.open(store.resolve(name), Disk.Mode.READ)) {
             file.read(manifest, 0);
           }
           write(disk, target.resolve(name), manifest.flip());
-          write(disk, target.resolve("CURRENT"), StandardCharsets.US_ASCII.encode(name + "\n"));
-        } else if (!name.equals("CURRENT")) {
+          write(
+              disk,
+              target.resolve(RocksManifest.CURRENT),
+              StandardCharsets.US_ASCII.encode(name + "\n"));
+        } else if (!name.equals(RocksManifest.CURRENT)) {
           disk.link(store.resolve(name), target.resolve(name));
         }
       }
@@ -86,8 +88,11 @@ final class RocksCheckpoint {
 
   /** A full disk would stop the member. */
   private static void requireSpace(Path store, List<String> names) throws IOException {
-    long needed =
-        names.stream().mapToLong(name -> store.resolve(name).toFile().length()).sum() * 5 / 4;
+    long needed = 0;
+    for (String name : names) {
+      needed +=
+          StoredFiles.attributes(store.resolve(name)).map(file -> file.size() * 5 / 4).orElse(0L);
+    }
     long free = store.toFile().getUsableSpace();
     if (free < needed) {
       throw new IOException(

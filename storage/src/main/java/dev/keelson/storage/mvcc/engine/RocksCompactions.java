@@ -52,7 +52,7 @@ final class RocksCompactions implements AutoCloseable {
       db.compactRange(family, null, null, rewrite);
       return !rewrite.canceled();
     } catch (RocksDBException e) {
-      if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
+      if (RocksErrors.has(e, Status.Code.Incomplete)) {
         return false;
       }
       throw e;

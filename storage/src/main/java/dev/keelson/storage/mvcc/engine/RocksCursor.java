@@ -62,9 +62,7 @@ final class RocksCursor implements EngineIterator {
       return false;
     } catch (RocksDBException e) {
       stopped =
-          options.maxSkippableInternalKeys() > 0
-              && e.getStatus() != null
-              && e.getStatus().getCode() == Status.Code.Incomplete;
+          options.maxSkippableInternalKeys() > 0 && RocksErrors.has(e, Status.Code.Incomplete);
       if (!stopped) {
         throw engine.failure("scan", e);
       }

@@ -3,10 +3,10 @@ package dev.keelson.storage.mvcc.engine;
 import dev.keelson.machine.disk.PinnedDirectory;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.disk.PrivateFiles;
+import dev.keelson.machine.disk.StoredFiles;
 import dev.keelson.raft.Invariant;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
@@ -24,7 +25,6 @@ import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
-import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 
 /**
@@ -47,6 +47,7 @@ public final class RocksEngine implements KvEngine {
   private final ReadOptions durable = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
   private final RocksCompactions compactions;
+  private final RocksManifest manifest;
   // Users of the native memory: one for the owner, one for each snapshot. The last one frees it.
   private final AtomicInteger users = new AtomicInteger(1);
 
@@ -61,6 +62,7 @@ public final class RocksEngine implements KvEngine {
     this.handles = List.copyOf(handles);
     boolean compacting = !resources.familyOptions(Family.META).disableAutoCompactions();
     this.compactions = new RocksCompactions(db, this.handles, compacting);
+    this.manifest = new RocksManifest(pinned);
   }
 
   /**
@@ -168,6 +170,7 @@ public final class RocksEngine implements KvEngine {
   }
 
   private static RocksEngine open(Path directory, RocksResources resources, Opening opening) {
+    new RocksManifest(resources.directory()).requireKnownTypes();
     var descriptors = new ArrayList<ColumnFamilyDescriptor>();
     for (Family family : Family.byNumber()) {
       byte[] name = family.engineName().getBytes(StandardCharsets.UTF_8);
@@ -178,12 +181,7 @@ public final class RocksEngine implements KvEngine {
     try {
       db = opening.open(descriptors, handles);
     } catch (RocksDBException e) {
-      String said =
-          "cannot open the store in "
-              + directory
-              + ": "
-              + resources.directory().readable(e.getMessage());
-      throw isDamage(e) ? EngineException.damaged(said, e) : new EngineException(said, e);
+      throw RocksErrors.of("cannot open the store in " + directory, e, resources.directory());
     }
     for (Family family : Family.byNumber()) {
       // A batch names families by number.
@@ -191,21 +189,6 @@ public final class RocksEngine implements KvEngine {
       Invariant.check(id == family.number(), "family %s has number %d", family, id);
     }
     return new RocksEngine(directory, resources, db, handles);
-  }
-
-  /** RocksDB reports a missing file by its message only, without a code for it. */
-  static boolean isDamage(RocksDBException e) {
-    String said = String.valueOf(e.getMessage());
-    return isCorruption(e)
-        || said.contains("No such file")
-        || said.contains("does not exist")
-        || said.contains("Column family not found");
-  }
-
-  private static boolean isCorruption(RocksDBException e) {
-    var status = e.getStatus();
-    return (status != null && status.getCode() == Status.Code.Corruption)
-        || String.valueOf(e.getMessage()).matches("(?s).*for random read.*No such file.*");
   }
 
   /**
@@ -229,9 +212,7 @@ public final class RocksEngine implements KvEngine {
   /** The same where nothing changes meanwhile. */
   private RocksEngine complete() {
     try {
-      for (var file : db.getLiveFilesMetaData()) {
-        check(directory.resolve(file.fileName().substring(1)), file.size());
-      }
+      tables().forEach(this::checkSize);
       return this;
     } catch (EngineException e) {
       close();
@@ -239,28 +220,30 @@ public final class RocksEngine implements KvEngine {
     }
   }
 
-  private static void check(Path file, long expectedBytes) {
+  private void checkSize(EngineFile table) {
+    Path file = directory.resolve(table.name());
     long bytes;
     try {
-      bytes = Files.size(file);
+      bytes =
+          StoredFiles.attributes(file)
+              .orElseThrow(
+                  () -> EngineException.damaged("the store's file " + file + " is missing"))
+              .size();
     } catch (IOException e) {
-      throw EngineException.damaged("the store's file " + file + " is missing or unreadable", e);
+      throw new EngineException("cannot open the store in " + directory + ": " + e, e);
     }
-    if (bytes != expectedBytes) {
+    if (bytes != table.bytes()) {
       throw EngineException.damaged(
-          "the store's file %s has %d bytes instead of %d".formatted(file, bytes, expectedBytes));
+          "the store's file %s has %d bytes instead of %d".formatted(file, bytes, table.bytes()));
     }
   }
 
   /** Whether there is no database yet: the directory is missing or empty. */
   private static boolean isFresh(Path directory) {
-    if (!Files.exists(directory)) {
-      return true;
-    }
-    try (var entries = Files.list(directory)) {
-      return entries.findAny().isEmpty();
+    try {
+      return new PosixDisk().list(directory).isEmpty();
     } catch (IOException e) {
-      throw new EngineException("cannot list " + directory, e);
+      throw new EngineException("cannot open the store in " + directory + ": " + e, e);
     }
   }
 
@@ -315,33 +298,40 @@ public final class RocksEngine implements KvEngine {
 
   @Override
   public List<EngineFile> files() {
-    return use(
-        () ->
-            db.getLiveFilesMetaData().stream()
-                .map(file -> new EngineFile(file.fileName().substring(1), file.size()))
-                .toList());
+    return use(() -> Stream.concat(tables().stream(), Stream.of(manifest.file(db))).toList());
+  }
+
+  private List<EngineFile> tables() {
+    return db.getLiveFilesMetaData().stream()
+        .map(file -> new EngineFile(file.fileName().substring(1), file.size()))
+        .toList();
   }
 
   @Override
   public void verify(EngineFile file) {
-    Path path = directory.resolve(file.name());
     use(
         () -> {
-          // With a reader of its own: cached blocks of the database prove nothing.
-          try (var options = new Options();
-              var reader = new SstFileReader(options)) {
-            reader.open(pinned.path().resolve(file.name()).toString());
-            reader.verifyChecksum();
-          } catch (RocksDBException e) {
-            if (files().contains(file)) {
-              String said =
-                  "the store's file %s cannot be read: %s"
-                      .formatted(path, pinned.readable(e.getMessage()));
-              throw isDamage(e) ? EngineException.damaged(said, e) : new EngineException(said, e);
-            }
+          if (file.name().startsWith(RocksManifest.PREFIX)) {
+            manifest.verify(db, file, readOnly); // a writable database starts a new one
+          } else {
+            verifyTable(file);
           }
           return true;
         });
+  }
+
+  /** With a reader of its own: cached blocks of the database prove nothing. */
+  private void verifyTable(EngineFile file) {
+    try (var options = new Options();
+        var reader = new SstFileReader(options)) {
+      reader.open(pinned.path().resolve(file.name()).toString());
+      reader.verifyChecksum();
+    } catch (RocksDBException e) {
+      if (tables().contains(file)) {
+        throw RocksErrors.of(
+            "the store's file " + directory.resolve(file.name()) + " cannot be read", e, pinned);
+      }
+    }
   }
 
   @Override
@@ -356,7 +346,7 @@ public final class RocksEngine implements KvEngine {
           } catch (RocksDBException e) {
             throw failure("flush", e);
           } catch (IOException e) {
-            throw new EngineException(String.valueOf(e.getMessage()), e);
+            throw new EngineException(pinned.readable(e.getMessage()), e);
           }
         });
   }
@@ -415,7 +405,11 @@ public final class RocksEngine implements KvEngine {
   @Override
   public void requireSound() {
     if (property("rocksdb.background-errors") > 0) {
-      flush(); // if there is anything to flush, this fails with the reason
+      use(
+          () -> {
+            write(new EngineBatch()); // fails with the cause, even if that has passed
+            return true;
+          });
       files().forEach(this::verify);
       throw new EngineException(
           "a flush or compaction failed in %s; see the file LOG in that directory for the cause"
@@ -521,13 +515,8 @@ public final class RocksEngine implements KvEngine {
     return get(family, key, options);
   }
 
-  /**
-   * Remembers damage, whichever call finds it: the next flush then reports that of a background
-   * compaction.
-   */
   EngineException failure(String what, RocksDBException e) {
-    String said = "%s failed in %s: %s".formatted(what, directory, pinned.readable(e.getMessage()));
-    return isCorruption(e) ? EngineException.damaged(said, e) : new EngineException(said, e);
+    return RocksErrors.of(what + " failed in " + directory, e, pinned);
   }
 
   private <T> T use(Supplier<T> work) {

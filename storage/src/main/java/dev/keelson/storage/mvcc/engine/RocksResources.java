@@ -62,7 +62,10 @@ final class RocksResources implements AutoCloseable {
   private static final String LAST_LEVEL_DELAY = "bottommost_file_compaction_delay";
   private static final long LAST_LEVEL_DELAY_SECONDS = 3_600;
 
-  private final DBOptions options = new DBOptions();
+  // Closing replaces a corrupt MANIFEST with a new one from memory. The Java API has no setter.
+  private static final String REPAIR_MANIFEST = "verify_manifest_content_on_close";
+
+  private final DBOptions options = databaseOptions();
   private final List<ColumnFamilyOptions> families = new ArrayList<>();
   private final PinnedDirectory directory;
   private final Cache cache;
@@ -100,6 +103,12 @@ final class RocksResources implements AutoCloseable {
 
   PinnedDirectory directory() {
     return directory;
+  }
+
+  private static DBOptions databaseOptions() {
+    var properties = new Properties();
+    properties.setProperty(REPAIR_MANIFEST, "true");
+    return DBOptions.getDBOptionsFromProps(properties);
   }
 
   private static Cache cacheOf(EngineConfig config) {

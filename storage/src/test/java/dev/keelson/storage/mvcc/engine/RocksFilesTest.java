@@ -81,14 +81,6 @@ class RocksFilesTest {
   }
 
   @Test
-  void failedOpenIsAReadErrorOnlyIfTheDiskHasFailed() {
-    String open = "While open a file for random read: 000016.sst: ";
-
-    assertThat(new EngineException(open + "Input/output error").isReadError()).isTrue();
-    assertThat(new EngineException(open + "Too many open files").isReadError()).isFalse();
-  }
-
-  @Test
   void aFileThatIsNotNeededAnyMoreIsNoLoss() {
     try (var engine = filled()) {
       engine.verify(new EngineFile("999999.sst", 4_711));

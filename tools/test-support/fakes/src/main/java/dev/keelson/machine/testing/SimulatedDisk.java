@@ -362,7 +362,7 @@ public final class SimulatedDisk implements Disk {
         checkUsable();
         var verdict = readFaults.judge(path, position);
         if (verdict == ReadFaults.Verdict.FAIL) {
-          throw new FileSystemException(path.toString(), null, "Input/output error");
+          throw new ReadException(path, new IOException("Input/output error"));
         }
         var bytes = new byte[target.remaining()];
         int read = content.read(bytes, Math.toIntExact(position));
