@@ -115,6 +115,7 @@ final class Commands {
               new SnapshotStatusCommand(),
               new SnapshotRestoreCommand(),
               new SnapshotVerifyCommand(),
+              new SnapshotSalvageCommand(),
               new SnapshotBackupCommand());
       case "hashkv" -> List.of(new HashKvCommand());
       case "auth" -> AuthCommands.all();

@@ -35,6 +35,7 @@ final class Examples {
       snapshot status backup.db -w table
       snapshot restore backup.db --data-dir=restored
       snapshot verify /var/backups/keelson
+      snapshot salvage /var/lib/keelson/data salvaged.db
       snapshot backup
       hashkv backup.db
       downgrade validate 3.6

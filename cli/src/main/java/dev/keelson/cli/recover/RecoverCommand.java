@@ -9,6 +9,7 @@ import dev.keelson.cli.ctl.PortProbe;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.print.Columns;
 import dev.keelson.server.Machine;
+import dev.keelson.server.admin.CorruptDirectoryException;
 import dev.keelson.server.admin.PeerMembers;
 import dev.keelson.server.admin.StoppedMember;
 import dev.keelson.server.admin.Survivors;
@@ -49,6 +50,7 @@ public final class RecoverCommand implements LocalCommand {
   private static final Flag WAL_DIR =
       Flag.text("wal-dir", "", "WAL directory, if it is outside DATA_DIR");
 
+  private static final String SALVAGE = CorruptDirectoryException.ADVICE;
   private static final String OMIT_CORRUPT =
       "omit the corrupt directories to recover from an intact one. This loses the entries after its"
           + " INDEX.";
@@ -184,7 +186,7 @@ public final class RecoverCommand implements LocalCommand {
         return refuse(
             "These members are a majority. Copy their directories, and start them normally. If they"
                 + " cannot serve, "
-                + (hasIntactMember() ? OMIT_CORRUPT : "restore a backup."));
+                + (hasIntactMember() ? OMIT_CORRUPT : "restore a backup. " + SALVAGE));
       }
       if (survivors.areMajority()) {
         return refuse(
@@ -225,15 +227,14 @@ public final class RecoverCommand implements LocalCommand {
     /** A store with corrupt blocks is used only if the operator offers no intact one. */
     private void checkSalvage() throws CtlException {
       if (hasIntactMember()) {
-        throw CtlException.failed("the newest data is corrupt: " + OMIT_CORRUPT);
+        throw CtlException.failed("the newest data is corrupt: " + OMIT_CORRUPT + " " + SALVAGE);
       }
       if (arguments.number(BUMP_REVISION.name()) > 0) {
         throw CtlException.failed(
             "--bump-revision needs an intact store, because its compaction would stop the member");
       }
-      say("Prefer a backup. You can only read keys from this data, to move them to a new cluster.");
-      say("Start the member on a copy of its directory: after it has read a corrupt block, it");
-      say("stops and refuses that copy.");
+      say("Prefer a backup, because the recovered member cannot read its corrupt blocks.");
+      say(SALVAGE);
     }
 
     /** Without a peer certificate, the open ports of a quorum are the only sign under TLS. */

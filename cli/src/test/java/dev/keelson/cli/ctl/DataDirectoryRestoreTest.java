@@ -83,6 +83,17 @@ class DataDirectoryRestoreTest {
     }
   }
 
+  @Test
+  void theFirstReleasesLayoutIsSalvagedAndLeftUnchanged() throws Exception {
+    Archives.unpack(RELEASED, folder);
+    var before = contents(folder.resolve("m0"));
+    var words = List.of("snapshot", "salvage", folder + "/m0", folder + "/salvaged.db");
+
+    assertThat(Run.of(words, "", Map.of()).said())
+        .contains("at revision 536 ", "Authentication is enabled", "No key is lost");
+    assertThat(contents(folder.resolve("m0"))).isEqualTo(before);
+  }
+
   /**
    * A kill leaves an older store and the WAL of the running member. The store is copied while the
    * member is stopped, because RocksDB replaces files at any time. The WAL is only appended to.

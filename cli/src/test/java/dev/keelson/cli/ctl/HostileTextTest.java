@@ -103,6 +103,7 @@ class HostileTextTest {
       recover DIR/noFILE
       snapshot status DIR/noFILE
       snapshot restore DIR/noFILE --data-dir=DIR/restored
+      snapshot salvage DIR/noFILE DIR/salvaged.db
       migrate @ --dry-run
       """;
 

@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import dev.keelson.api.backup.PartContent;
 import dev.keelson.api.backup.StateChange;
+import dev.keelson.server.model.StoreImage;
 import dev.keelson.storage.mvcc.engine.EngineConfig;
 import dev.keelson.storage.mvcc.engine.Family;
 import dev.keelson.storage.mvcc.engine.RocksEngine;
@@ -82,6 +83,26 @@ class ReleasedFormatsTest {
       assertRespondsAsRecorded(member, name);
       call(member, logIn(member, "root"), "kv/put", "{\"key\":\"bmV3\"}");
     }
+  }
+
+  @ParameterizedTest(name = "state record format {0}")
+  @ValueSource(ints = {3, 4, 5, 6})
+  void dataDirectoryIsSalvagedCompletely(int format) throws Exception {
+    Path data = unpack("state-format-" + format);
+    Path file = folder.resolve("salvaged.db");
+    var run = Run.of(List.of("snapshot", "salvage", "" + data, "" + file), "", Map.of());
+    assertThat(run.exitCode()).as(run.said()).isZero();
+    assertThat(run.said()).doesNotContain("Warning");
+    try (var member = new ModelMember(data).start()) {
+      var words = List.of("snapshot", "save", file + "2", "--user=root:root", "--dial-timeout=60s");
+      assertThat(Run.of(words, "", Map.of("KEELSON_ENDPOINTS", member.endpoint())).exitCode())
+          .isZero();
+    }
+    var original = StoreImage.of(Path.of(file + "2"));
+    var salvaged = StoreImage.of(file);
+    assertThat(salvaged.revision()).isEqualTo(original.revision());
+    assertThat(salvaged.keys()).isEqualTo(original.keys());
+    assertThat(salvaged.settings()).isEqualTo(original.settings());
   }
 
   @ParameterizedTest

@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -59,10 +60,63 @@ public final class DirectoryRestore {
     var files = DataDirectory.of(tools.disk(), source.dataDir, source.walDir);
     if (files.inspect() instanceof DirectoryState.MemberData data
         && data.wal() != DirectoryState.WalState.PRESENT) {
-      throw new RecoveryException(
+      String problem =
           "%s has no WAL in %s: pass its WAL directory as --source-wal-dir"
-              .formatted(source.dataDir, files.wal()));
+              .formatted(source.dataDir, files.wal());
+      throw data.wal() == DirectoryState.WalState.LOST
+          ? new CorruptDirectoryException(problem)
+          : new RecoveryException(problem);
     }
+    try {
+      try {
+        return fromStopped(tools, source, bump, config);
+      } catch (CorruptDirectoryException e) {
+        if (!Salvage.mayBeCopy(tools, source)) {
+          throw e;
+        }
+        return fromCopy(tools, source, bump, config, e);
+      }
+    } catch (EngineException | UncheckedIOException e) {
+      String problem = "failed to restore from %s: %s".formatted(source.dataDir, e.getMessage());
+      throw e instanceof EngineException engine && (engine.isDamage() || engine.isReadError())
+          ? new CorruptDirectoryException(problem)
+          : new RecoveryException(problem);
+    }
+  }
+
+  /** The files of a running member are copied at different times, so they may not match. */
+  private static Restored fromCopy(
+      StorageEnvironment tools,
+      Source source,
+      RevisionBump bump,
+      ServerConfig config,
+      CorruptDirectoryException refusal)
+      throws IOException {
+    var warnings = new ArrayList<String>();
+    warnings.add(
+        source.dataDir
+            + " seems to be a copy of a running member. The restore has its last consistent state,"
+            + " without the history of the keys. If clients have seen later revisions, restore with"
+            + " --bump-revision=1000000000 --mark-compacted");
+    SnapshotRestore.StoreSource store =
+        scratch -> {
+          Path salvaged;
+          try (var salvage = Salvage.of(tools, source, scratch)) {
+            if (!salvage.isConsistent()) {
+              throw refusal;
+            }
+            warnings.addAll(salvage.warnings());
+            salvaged = salvage.flush();
+          }
+          return MvccStore.open(
+              tools.engines().openReadOnly(salvaged), StorageEnvironment.UNCACHED);
+        };
+    return SnapshotRestore.run(tools, source.dataDir, store, bump, config).with(warnings);
+  }
+
+  private static Restored fromStopped(
+      StorageEnvironment tools, Source source, RevisionBump bump, ServerConfig config)
+      throws IOException {
     try (var member = open(tools, source)) {
       var log = member.log();
       long end = member.last().index();
@@ -75,9 +129,6 @@ public final class DirectoryRestore {
                   : MvccStore.open(tools.engines().openReadOnly(live), StorageEnvironment.UNCACHED);
       var warnings = leftOut(source.dataDir, log, last, end);
       return SnapshotRestore.run(tools, source.dataDir, store, bump, config).with(warnings);
-    } catch (EngineException | UncheckedIOException e) {
-      throw new RecoveryException(
-          "failed to restore from %s: %s".formatted(source.dataDir, e.getMessage()));
     }
   }
 

@@ -4,7 +4,9 @@ import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.server.cluster.Member;
+import dev.keelson.server.datadir.CorruptFileException;
 import dev.keelson.server.datadir.DataDirectory;
+import dev.keelson.server.datadir.DataSummary.WalCheck;
 import dev.keelson.server.datadir.DirectoryState;
 import dev.keelson.server.datadir.DirectoryState.MemberData;
 import dev.keelson.server.datadir.LatestState;
@@ -15,6 +17,7 @@ import dev.keelson.server.datadir.StorageEnvironment;
 import dev.keelson.server.datadir.StoredData;
 import dev.keelson.server.support.CloseStack;
 import dev.keelson.storage.mvcc.engine.EngineException;
+import dev.keelson.storage.snapshot.SnapshotException;
 import dev.keelson.storage.snapshot.StateDirectory;
 import dev.keelson.storage.wal.StoppedLog;
 import dev.keelson.storage.wal.Wal;
@@ -63,7 +66,24 @@ public final class StoppedMember implements AutoCloseable {
     if (Files.isRegularFile(dataDir)) {
       throw new RecoveryException(dataDir + " is not a directory");
     }
-    var directory = DataDirectory.of(storage.disk(), dataDir, walDir);
+    try {
+      return open(storage, DataDirectory.of(storage.disk(), dataDir, walDir));
+    } catch (WalException.Corrupt
+        | WalException.SegmentMissing
+        | SnapshotException
+        | CorruptFileException
+        | Disk.ReadException e) {
+      throw new CorruptDirectoryException(String.valueOf(e.getMessage()));
+    } catch (EngineException e) {
+      String problem = "cannot use %s: %s".formatted(dataDir, e.getMessage());
+      throw e.isDamage() || e.isReadError()
+          ? new CorruptDirectoryException(problem)
+          : new RecoveryException(problem);
+    }
+  }
+
+  private static StoppedMember open(StorageEnvironment storage, DataDirectory directory)
+      throws IOException {
     var unused =
         inspect(storage.disk(), directory); // a directory that is not a member's gets no lock file
     var held = new CloseStack();
@@ -76,11 +96,9 @@ public final class StoppedMember implements AutoCloseable {
       var member = inspect(storage.disk(), directory);
       var data = new StoredData(directory, member, storage.engines(), WalConfig.DEFAULT, false);
       held.add(data);
-      throwIfPresent(data.summary().recoveryError());
+      var error = data.summary().recoveryError();
+      throwIfPresent(data.summary().wal() instanceof WalCheck.Mismatch ? corrupt(error) : error);
       return new StoppedMember(directory, member.file(), data, held);
-    } catch (EngineException e) {
-      held.close();
-      throw new RecoveryException("cannot use %s: %s".formatted(dataDir, e.getMessage()));
     } catch (IOException | RuntimeException e) {
       held.close();
       throw e;
@@ -93,7 +111,8 @@ public final class StoppedMember implements AutoCloseable {
       if (member.wal() == DirectoryState.WalState.LOST && disk.exists(directory.wal())) {
         throw new WalException.SegmentMissing(directory.wal());
       }
-      throwIfPresent(member.recoveryError(directory));
+      var error = member.recoveryError(directory);
+      throwIfPresent(member.diverged().isPresent() ? corrupt(error) : error);
       return member;
     }
     throw state instanceof DirectoryState.Unreadable(var cause)
@@ -103,6 +122,10 @@ public final class StoppedMember implements AutoCloseable {
                 + (disk.exists(directory.root())
                     ? " is not a complete data directory: the file MEMBER is missing"
                     : " does not exist"));
+  }
+
+  private static Optional<IOException> corrupt(Optional<IOException> error) {
+    return error.map(e -> new CorruptDirectoryException(String.valueOf(e.getMessage())));
   }
 
   private static <E extends IOException> void throwIfPresent(Optional<E> error) throws E {

@@ -73,6 +73,11 @@ public record StoreImage(
         : stored;
   }
 
+  /** The current version of each key. */
+  public Set<KeyValue> keys() {
+    return Set.copyOf(StoreModel.keysAt(Long.MAX_VALUE, changes).values());
+  }
+
   /** The leases that the existing keys name. */
   public Set<Long> leasesWithKeys() {
     return leasesWithKeys(changes);

@@ -175,7 +175,11 @@ final class SegmentScan {
   void refuseIfEndIsCorrupt(Optional<SyncedEnd.Position> synced) throws IOException {
     long syncedEnd = synced.orElse(SyncedEnd.Position.UNKNOWN).offsetIn(sequence);
     if (syncedEnd > completeEnd) {
-      throw corrupt("the segment was synced up to offset " + syncedEnd);
+      throw corrupt(
+          "the segment was synced up to offset "
+              + syncedEnd
+              + " (if this is a copy of a running member, it lacks the last writes: create a new"
+              + " cluster from it with `keelson snapshot restore DATA_DIR`)");
     }
     boolean wasZero =
         (synced.isPresent() && lastMark < syncedEnd) || reader.headerAt(end()).isPresent();

@@ -91,6 +91,11 @@ public final class PosixDisk implements Disk {
     change(existing, source -> change(added, target -> linkOrCopy(source, target)));
   }
 
+  /** Creates a symbolic link. Unlike {@link #link}, this never changes or copies the file. */
+  public void symlink(Path existing, Path added) throws IOException {
+    change(added, link -> Files.createSymbolicLink(link, existing.toAbsolutePath()));
+  }
+
   private static void linkOrCopy(Path existing, Path added) throws IOException {
     try {
       Files.createLink(added, existing);

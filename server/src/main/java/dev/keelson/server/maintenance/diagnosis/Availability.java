@@ -143,7 +143,8 @@ final class Availability {
     String name = member.name();
     if (member.probe().isPresent()) {
       var probe = member.probe().get();
-      return withNewerData(member, probe)
+      return ofOtherTimeline(member, probe)
+          .or(() -> withNewerData(member, probe))
           .orElseGet(() -> of(level, name, probe, hasQuorum(), cluster));
     }
     if (member.member().getClientURLsCount() > 0) {
@@ -189,6 +190,33 @@ final class Availability {
         "is not running at %s: another member responds there"
             .formatted(String.join(", ", member.member().getClientURLsList())),
         "Start it on its own data directory, and check its --advertise-client-urls.");
+  }
+
+  /**
+   * A member publishes its client URLs through the Raft log. If it has applied that entry, but the
+   * leader has not, their logs differ.
+   */
+  private Optional<Finding> ofOtherTimeline(ExaminedMember member, Probe probe) {
+    var ofLeader = cluster.leader().flatMap(ExaminedMember::probe).map(Probe::members);
+    long id = member.member().getID();
+    boolean isPublished =
+        probe.members().stream().anyMatch(one -> one.getID() == id && one.getClientURLsCount() > 0);
+    boolean isNewToLeader =
+        ofLeader.orElse(List.of()).stream()
+            .anyMatch(one -> one.getID() == id && one.getClientURLsCount() == 0);
+    if (!isPublished || !isNewToLeader) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            Level.ACT_NOW,
+            member.name(),
+            ("holds data of another timeline, at revision %d: the other members were restored or"
+                    + " started empty without it")
+                .formatted(probe.revision()),
+            "Stop it, because it serves serializable reads from that data. Move its data directory"
+                + " aside, and keep it until you have checked the cluster's data. Then start the"
+                + " member with an empty directory, and it rejoins."));
   }
 
   /** The others were restored from an older backup, or started empty, and have elected a leader. */

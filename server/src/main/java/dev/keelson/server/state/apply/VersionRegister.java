@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class VersionRegister {
   private static final Logger log = LoggerFactory.getLogger(VersionRegister.class);
-  private static final String NOTE = "cluster-version";
+  static final String NOTE = "cluster-version";
 
   private volatile ClusterVersion current;
 

@@ -99,6 +99,22 @@ class DiagnosisTest {
   }
 
   @Test
+  void oldMemberNextToARestoredMajorityHoldsAnotherTimeline() {
+    var old = with(3, status -> status.setLeader(0).setRaftAppliedIndex(30_000));
+    assertThat(diagnose(well(1), well(2), old).getFirst().problem()).isEqualTo("has no leader");
+    members = new ArrayList<>(members);
+    members.set(2, members.get(2).toBuilder().clearName().clearClientURLs().build());
+
+    var finding = diagnose(well(1), well(2), old).getFirst();
+
+    assertThat(finding.problem()).startsWith("holds data of another timeline");
+    assertThat(finding.advice()).contains("Stop it").doesNotContain("network");
+    var restoredLate = with(3, status -> status.setLeader(0));
+    assertThat(diagnose(well(1), well(2), restoredLate).getFirst().problem())
+        .isEqualTo("has no leader");
+  }
+
+  @Test
   void repairedMemberNamesItsDisk() {
     String kept = "keelson_disk_corrupt_copies{directory=\"/data\",state=\"kept\"} 1.0";
 
