@@ -30,7 +30,7 @@ final class MemberCommand {
 
   private static final Duration CLOSED_WITHIN = Duration.ofSeconds(10);
 
-  /** Starts in one process; after that a supervisor decides. */
+  /** Starts in a row that the cluster has not accepted; after that a supervisor decides. */
   private static final int MAX_STARTS = 8;
 
   private final String name;
@@ -134,12 +134,13 @@ final class MemberCommand {
           member.set(() -> leave(server, log));
           manager.started(server);
           how = end(server, log);
+          start = server.wasPublished() ? 1 : start;
         }
-        if (start == MAX_STARTS || !restartHeals(how, run)) {
+        if (start == MAX_STARTS || !restartHeals(how)) {
           return how.exitCode();
         }
         member.set(() -> {});
-        log.info("restarting the member to check its data and rejoin its cluster");
+        log.info("restarting the member to check and repair its data");
       }
     } catch (StartException e) {
       LogSetup.end(); // the reason is the last line of the log
@@ -149,9 +150,9 @@ final class MemberCommand {
     }
   }
 
-  private static boolean restartHeals(MemberStop how, ServerCommand.Run run) {
+  private static boolean restartHeals(MemberStop how) {
     return how instanceof MemberStop.Failed failed
-        ? failed.isRepairable() && run.config().membership().rejoin()
+        ? failed.isRepairable()
         : how instanceof MemberStop.Replaced replaced && replaced.restartHeals();
   }
 

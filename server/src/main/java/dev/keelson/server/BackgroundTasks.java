@@ -1,6 +1,7 @@
 package dev.keelson.server;
 
 import dev.keelson.server.backup.Backups;
+import dev.keelson.server.bootstrap.CorruptionWatch;
 import dev.keelson.server.bootstrap.MemberStorage;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.maintenance.compaction.AutoCompactor;
@@ -69,7 +70,8 @@ final class BackgroundTasks {
             new Scrub.Pace(pace.intervalNanos(), pace.bytesPerSecond()),
             machine.clock(),
             machine.random(),
-            environment.failureOf(SCRUB),
+            new Scrub.Findings(
+                environment.failureOf(CorruptionWatch.WAL_READ), environment.failureOf(SCRUB)),
             environment.worker(SCRUB));
     this.backups = MemberBackups.open(config, environment, storage, writePath.writes);
   }

@@ -296,6 +296,11 @@ public final class KeelsonServer implements AutoCloseable {
     return isRunning();
   }
 
+  /** Whether the cluster has accepted this member since its start. */
+  public boolean wasPublished() {
+    return published.isDone();
+  }
+
   /** As {@link #awaitPublished}, and then waits until the member accepts client requests. */
   public boolean awaitServing() throws InterruptedException {
     while (awaitPublished() && !joined.getAsBoolean()) {

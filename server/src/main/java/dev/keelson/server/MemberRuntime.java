@@ -15,7 +15,6 @@ import dev.keelson.server.bootstrap.JoinProgress;
 import dev.keelson.server.bootstrap.MemberPublisher;
 import dev.keelson.server.bootstrap.MemberStorage;
 import dev.keelson.server.bootstrap.MembershipTasks;
-import dev.keelson.server.bootstrap.Refusal;
 import dev.keelson.server.bootstrap.StartupExecutor;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.NotReadyReason;
@@ -40,9 +39,8 @@ import dev.keelson.server.replication.transport.PeerListener;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.state.watch.WatchHub;
 import dev.keelson.server.support.CloseStack;
-import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -65,10 +63,14 @@ public final class MemberRuntime implements AutoCloseable {
   private final BackgroundTasks tasks;
 
   private MemberRuntime(
-      ServerConfig config, MemberEnvironment outside, MemberStorage storage, CloseStack closeStack)
+      ServerConfig config,
+      MemberEnvironment outside,
+      MemberStorage storage,
+      int replacedStores,
+      CloseStack closeStack)
       throws StartException, IOException {
     this.config = config;
-    this.corruption = new CorruptionWatch(outside.startup(), storage, health);
+    this.corruption = new CorruptionWatch(outside.startup(), storage, health, replacedStores);
     this.environment = outside.with(corruption);
     this.storage = storage;
     this.closeStack = closeStack;
@@ -84,7 +86,7 @@ public final class MemberRuntime implements AutoCloseable {
     health.watchMembership(membership::waitsFor);
     writePath.start(membership.exclusions());
     closeStack.add(corruption);
-    corruption.start();
+    corruption.start(writePath.repairParts());
     membership.start();
     this.tasks = new BackgroundTasks(config, environment, storage, writePath, closeStack);
   }
@@ -96,29 +98,19 @@ public final class MemberRuntime implements AutoCloseable {
    */
   public static MemberRuntime open(ServerConfig config, MemberEnvironment environment)
       throws StartException {
-    return open(config, environment, true);
-  }
-
-  private static MemberRuntime open(
-      ServerConfig config, MemberEnvironment environment, boolean mayRetry) throws StartException {
-    var closeStack = new CloseStack();
-    var storage = StartupExecutor.open(config, environment.startup());
-    closeStack.add(storage);
-    try {
-      return new MemberRuntime(config, environment, storage, closeStack);
-    } catch (IOException | UncheckedIOException | EngineException e) {
-      boolean isCorrupt =
-          e instanceof EngineException failure
-              && StartupExecutor.recordCorruption(storage.directory(), failure);
-      closeStack.close();
-      if (isCorrupt && mayRetry) {
-        return open(config, environment, false);
-      }
-      throw Refusal.of(e, config.identity().dataDir()).exception();
-    } catch (StartException | RuntimeException e) {
-      closeStack.close();
-      throw e;
-    }
+    return StartupExecutor.open(
+        config,
+        environment.startup(),
+        (storage, replacedStores) -> {
+          var closeStack = new CloseStack();
+          closeStack.add(storage);
+          try {
+            return new MemberRuntime(config, environment, storage, replacedStores, closeStack);
+          } catch (IOException | StartException | RuntimeException e) {
+            closeStack.close();
+            throw e;
+          }
+        });
   }
 
   /** Starts all periodic work. Call it once peers can connect. */
@@ -157,7 +149,9 @@ public final class MemberRuntime implements AutoCloseable {
         membership.checks(),
         membership.exclusions(),
         this::unhealthy,
-        survey);
+        survey,
+        this::snapshotIndex,
+        writePath.outgoing());
   }
 
   /** What the client API needs. */
@@ -197,7 +191,11 @@ public final class MemberRuntime implements AutoCloseable {
         auth);
   }
 
-  /** Why another member must not rely on this one for its repair. */
+  private long snapshotIndex() {
+    return doubtsStore() ? 0 : store().current().applied().index();
+  }
+
+  /** Why another member must not rely on this one for its rejoin. */
   private Optional<NotReadyReason> unhealthy() {
     boolean lags =
         health.decision().conditions().contains(Condition.STORE_BEHIND)
@@ -224,6 +222,15 @@ public final class MemberRuntime implements AutoCloseable {
 
   public LiveStore store() {
     return storage.store();
+  }
+
+  public Path storeDirectory() {
+    return storage.state().live();
+  }
+
+  /** Whether a read of the store has failed, which is neither refuted nor repaired yet. */
+  public boolean doubtsStore() {
+    return corruption.doubtsStore();
   }
 
   public PeerIncarnations peerIncarnations() {

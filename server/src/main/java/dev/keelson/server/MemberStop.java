@@ -53,7 +53,7 @@ public sealed interface MemberStop {
    * A thread could not go on; the member stopped rather than continue with state it cannot trust.
    */
   record Failed(String thread, Throwable cause) implements MemberStop {
-    /** Whether the next start verifies the data, and may replace it with that of the peers. */
+    /** Whether another start can continue, by reading again or with the help of the peers. */
     public boolean isRepairable() {
       var error = StorageError.of(cause);
       return error.isBadFile() || error == StorageError.INCONSISTENT;

@@ -13,9 +13,12 @@ import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.lease.LeaseLoop;
 import dev.keelson.server.replication.PeerSurvey;
 import dev.keelson.server.replication.replica.ReplicaInbox;
+import dev.keelson.server.replication.snapshot.OutgoingSnapshots;
 import dev.keelson.server.replication.transport.PeerListener;
+import dev.keelson.server.replication.transport.RepairRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Hands messages of peers to the replica or the leases. */
@@ -26,7 +29,9 @@ record PeerMessageRouter(
     BootstrapChecks bootstrap,
     ExclusionHandler departure,
     Supplier<Optional<NotReadyReason>> unhealthy,
-    PeerSurvey survey)
+    PeerSurvey survey,
+    LongSupplier offeredIndex,
+    OutgoingSnapshots snapshots)
     implements PeerListener {
   @Override
   public void onMessage(Message message) {
@@ -80,6 +85,16 @@ record PeerMessageRouter(
     return replica.status().hasLeader()
         ? unhealthy.get()
         : Optional.of(NotReadyReason.Code.NO_LEADER.with());
+  }
+
+  @Override
+  public long snapshotIndex() {
+    return offeredIndex.getAsLong();
+  }
+
+  @Override
+  public void onRepairRequest(long peer, RepairRequest request) {
+    snapshots.request(peer, request);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.keelson.server;
 
 import dev.keelson.machine.disk.Disk;
-import dev.keelson.server.bootstrap.CorruptionWatch;
 import dev.keelson.server.bootstrap.MemberEvents;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.datadir.CorruptionMarker;
@@ -71,7 +70,7 @@ final class Termination implements MemberEvents {
     }
   }
 
-  /** The next start reads the whole WAL, but only a marker makes it verify the store. */
+  /** The next run reads the whole WAL, but only a marker makes it verify the store. */
   private MemberStop.Failed recordCorruption(MemberStop.Failed failed) {
     if (!failed.isRepairable()) {
       return failed;
@@ -81,8 +80,7 @@ final class Termination implements MemberEvents {
       var directory = DataDirectory.of(disk, identity.dataDir(), identity.walDir());
       String cause = String.valueOf(failed.cause().getMessage());
       if (StorageError.of(failed.cause()).isBadFile()) {
-        new CorruptionMarker(cause, !failed.thread().equals(CorruptionWatch.WORKER))
-            .write(directory);
+        CorruptionMarker.write(directory, cause);
       } else {
         directory.recordDiverged(cause);
       }

@@ -6,8 +6,10 @@ import dev.keelson.raft.Consensus;
 import dev.keelson.raft.RaftConfig;
 import dev.keelson.raft.RestoredState;
 import dev.keelson.raft.SnapshotDescriptor;
+import dev.keelson.server.bootstrap.CorruptionWatch;
 import dev.keelson.server.bootstrap.DivergenceReporter;
 import dev.keelson.server.bootstrap.MemberStorage;
+import dev.keelson.server.bootstrap.StoreRepair;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.health.MemberHealth;
 import dev.keelson.server.lease.LeaseLoop;
@@ -24,6 +26,7 @@ import dev.keelson.server.replication.replica.PendingProposals;
 import dev.keelson.server.replication.replica.ReplicaInbox;
 import dev.keelson.server.replication.replica.ReplicaLimits;
 import dev.keelson.server.replication.replica.ReplicaLoop;
+import dev.keelson.server.replication.replica.ReportingLog;
 import dev.keelson.server.replication.replica.WalStage;
 import dev.keelson.server.replication.snapshot.IncomingSnapshots;
 import dev.keelson.server.replication.snapshot.OutgoingSnapshots;
@@ -48,7 +51,6 @@ import org.slf4j.LoggerFactory;
 /** Wires the stages that a write passes: Raft, the WAL, apply, leases, watches and flushes. */
 final class WritePath {
   private static final Logger log = LoggerFactory.getLogger(WritePath.class);
-  private static final String UPKEEP = "keelson-upkeep";
 
   final Consensus node;
   final IncomingSnapshots incoming;
@@ -71,6 +73,7 @@ final class WritePath {
   private final AtomicLong walTrimmedTo = new AtomicLong();
 
   private MetricSources.@Nullable Stages stages;
+  private @Nullable OutgoingSnapshots outgoing;
 
   WritePath(
       ServerConfig config,
@@ -130,7 +133,8 @@ final class WritePath {
     var applied = store.current().applied();
     var base = new SnapshotDescriptor(applied, store.members().configuration());
     var state = new RestoredState(storage.wal().hardState(), base, applied.index());
-    return environment.consensus().restore(raftConfig, state, storage.wal(), machine.random());
+    var entries = new ReportingLog(storage.wal(), environment.failureOf(CorruptionWatch.WAL_READ));
+    return environment.consensus().restore(raftConfig, state, entries, machine.random());
   }
 
   private WatchHub startWatches() {
@@ -246,7 +250,7 @@ final class WritePath {
             apply.walCompleted();
           }
         });
-    var outgoing =
+    outgoing =
         new OutgoingSnapshots(
             store,
             machine.disk(),
@@ -256,7 +260,7 @@ final class WritePath {
             transport,
             inbox,
             events,
-            environment.worker("keelson-checkpoint"));
+            environment.worker(OutgoingSnapshots.WORKER));
     closeStack.add(outgoing);
     var retention =
         LogRetention.on(
@@ -283,15 +287,23 @@ final class WritePath {
           inbox.flushed(index);
           incoming.flushedTo(index);
         },
-        environment.failureOf(UPKEEP)::accept,
+        environment.failureOf(FlushLoop.WORKER)::accept,
         machine.clock(),
-        environment.worker(UPKEEP));
+        environment.worker(FlushLoop.WORKER));
   }
 
   /** Releases the WAL up to this index, including the entries kept for slow followers. */
   void trimWal(long flushedIndex) {
     walTrimmedTo.set(flushedIndex);
     inbox.flushed(flushedIndex);
+  }
+
+  OutgoingSnapshots outgoing() {
+    return requireNonNull(outgoing, "the stages are not started yet");
+  }
+
+  StoreRepair.Parts repairParts() {
+    return new StoreRepair.Parts(inbox, stages().apply(), incoming, space.reportedBytes());
   }
 
   MetricSources.Stages stages() {

@@ -196,6 +196,11 @@ public final class Progress {
     probeFrom(matchIndex + 1);
   }
 
+  void pause() {
+    probeFrom(nextIndex);
+    probeSent = true;
+  }
+
   private void probeFrom(long index) {
     state = ProgressState.PROBE;
     nextIndex = index;

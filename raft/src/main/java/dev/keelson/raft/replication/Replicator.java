@@ -6,6 +6,7 @@ import dev.keelson.raft.Invariant;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.RaftConfig;
+import dev.keelson.raft.UnreadableEntries;
 import dev.keelson.raft.log.RaftLog;
 import dev.keelson.raft.step.EffectCollector;
 import java.util.List;
@@ -65,8 +66,14 @@ public final class Replicator {
       return false;
     }
     if (peer.nextIndex() <= log.lastIndex()) {
-      send(peer, log.read(peer.nextIndex(), log.lastIndex() + 1, config.maxAppendBytes()));
-      return true;
+      try {
+        send(peer, log.read(peer.nextIndex(), log.lastIndex() + 1, config.maxAppendBytes()));
+        return true;
+      } catch (UnreadableEntries e) {
+        // The read is repeated after a heartbeat. Once the entries are dropped, a snapshot follows.
+        peer.pause();
+        return false;
+      }
     }
     if (evenWithoutEntries) {
       send(peer, List.of());

@@ -49,7 +49,7 @@ final class DamagedDirectory {
     this.identity = identify();
     CorruptionMarker.read(disk, files.home())
         .ifPresent(
-            marker -> warnings.add("the member has reported corruption: " + marker.reason()));
+            reason -> warnings.add("the member has reported corruption: " + reason));
     if (hasDiverged()) {
       warnings.add(
           "the member is marked as DIVERGED, so even keys that are not listed may differ from what"

@@ -18,6 +18,7 @@ import dev.keelson.server.bootstrap.StartupPlan.ImportEtcd;
 import dev.keelson.server.bootstrap.StartupPlan.MoveAside;
 import dev.keelson.server.bootstrap.StartupPlan.Refuse;
 import dev.keelson.server.bootstrap.StartupPlan.Repair;
+import dev.keelson.server.bootstrap.StartupPlan.ReplaceStore;
 import dev.keelson.server.bootstrap.StartupPlan.Restart;
 import dev.keelson.server.bootstrap.StartupPlan.StartRestored;
 import dev.keelson.server.cluster.ServerIdentity;
@@ -37,6 +38,8 @@ import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import dev.keelson.server.support.CloseStack;
 import dev.keelson.server.support.ShellCommand;
 import dev.keelson.storage.mvcc.engine.EngineException;
+import dev.keelson.storage.wal.StoppedLog;
+import dev.keelson.storage.wal.WalException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -60,11 +63,9 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
   private static final long RESTORE_TERM = 1;
 
   private static final String REPLACE =
-      "Do not delete or edit its files. While a majority of the other members is healthy, start the"
-          + " member, and it repairs itself once it reads the corrupt part. To repair it at once,"
-          + " or if it refuses, move the directory aside, with any --wal-dir, and start it empty."
-          + " Without such a majority, run `keelson recover` on an intact member, or restore a"
-          + " backup.";
+      "Do not delete or edit its files. Start the member, and it repairs itself from a member with"
+          + " intact data once it reads the corrupt part. If no such member remains, restore a"
+          + " backup, or save the readable keys with `keelson snapshot salvage`.";
 
   /**
    * Examines a directory.
@@ -152,6 +153,7 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
         case ForceNewCluster unused -> intact(false);
         case MoveAside unused -> intact(false);
         case Repair repair -> urgent(repair.cause(), REPLACE);
+        case ReplaceStore repair -> urgent(repair.cause(), REPLACE);
         case Refuse refusal -> of(refusal);
         case Create unused when observer.state() instanceof Empty ->
             urgent(
@@ -218,7 +220,7 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
                     "has a store and a WAL from different IDs of its member",
                     adviceFor(Exclusion.State.REPLACED))
                 : intact(false);
-        case CORRUPT, CANNOT_REPAIR_YET, DIVERGED, UNUSABLE_DATA ->
+        case CORRUPT, READ_ERROR, CANNOT_REPAIR_YET, DIVERGED, UNUSABLE_DATA ->
             urgent(
                 recoveryError()
                     .map(Throwable.class::cast)
@@ -298,6 +300,7 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
               peers);
       var aside = observer.directory().movedAside();
       var found = new ArrayList<Finding>();
+      stored.log().flatMap(StoppedLog::damage).ifPresent(cause -> found.add(oldWalRecord(cause)));
       if (exclusion.filter(Exclusion::isRemovalByRecovery).isPresent()) {
         found.add(
             new Finding(
@@ -315,6 +318,14 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
                 "Delete it when you no longer need it."));
       }
       return new DirectoryExamination(found, Optional.of(member));
+    }
+
+    private Finding oldWalRecord(WalException cause) {
+      return new Finding(
+          Level.WARNING,
+          dataDir,
+          "has a corrupt WAL record that its store already contains: " + cause.getMessage(),
+          "Check the disk. The member drops the record when it starts.");
     }
 
     /**

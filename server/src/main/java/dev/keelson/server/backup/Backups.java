@@ -280,8 +280,8 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   private void report(Throwable cause) {
     health.failed();
     requests.fail(cause);
-    if (cause instanceof EngineException ofStore) {
-      throw ofStore;
+    if (cause instanceof EngineException) {
+      failed(cause);
     }
     log.error("backup failed place={} reason={}", place, cause.toString());
   }

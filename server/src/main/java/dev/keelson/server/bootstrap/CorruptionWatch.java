@@ -7,7 +7,11 @@ import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.datadir.CorruptionMarker;
 import dev.keelson.server.health.MemberHealth;
 import dev.keelson.server.health.StorageError;
+import dev.keelson.server.maintenance.space.SpaceReclaimer;
 import dev.keelson.server.maintenance.usage.SpaceScan;
+import dev.keelson.server.replication.replica.ApplyStage;
+import dev.keelson.server.replication.snapshot.OutgoingSnapshots;
+import dev.keelson.server.state.apply.FlushLoop;
 import dev.keelson.server.state.watch.WatchWorkers;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
@@ -15,78 +19,90 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives the failures of all workers. The member survives a corrupt file, unless it cannot do
- * without the worker that has ended. It then stops for its repair once the health policy allows
- * that (ADR 33). Thread-safe.
+ * Receives the failures of all workers. A member survives a bad file if its reader can continue or
+ * wait, and repairs the file while it runs (ADR 33). Any other failure stops it. Thread-safe.
  */
 public final class CorruptionWatch implements MemberEvents, AutoCloseable {
-  /**
-   * A failure of this worker is a voluntary stop, after which the member may use its data again.
-   */
   public static final String WORKER = "keelson-repair";
 
-  private static final Logger log = LoggerFactory.getLogger(CorruptionWatch.class);
-  private static final long PAUSE_NANOS = 1_000_000_000;
+  /** Reported as the worker if a read of the WAL has failed, and the reader continues. */
+  public static final String WAL_READ = "wal-read";
 
-  /** These continue after a failed read, or the member can do without them until its repair. */
+  static final long PAUSE_NANOS = 1_000_000_000;
+
+  private static final Logger log = LoggerFactory.getLogger(CorruptionWatch.class);
+
   private static final Set<String> SURVIVABLE =
       Set.of(
           CALL,
+          WAL_READ,
           WatchWorkers.FAILED_READ,
+          ApplyStage.FAILED_READ,
+          FlushLoop.WORKER,
           SpaceScan.WORKER,
+          SpaceReclaimer.WORKER,
+          OutgoingSnapshots.WORKER,
           "keelson-scrub",
           "keelson-compact",
-          "keelson-checkpoint",
           "keelson-backup");
 
   private final StartupContext context;
   private final MemberStorage storage;
   private final MemberHealth health;
+  private final Suspicion ofStore;
+  private final Suspicion ofWal;
+  private final LongAdder storeRepairs = new LongAdder();
+  private final LongAdder walRepairs = new LongAdder();
   private volatile List<Path> keptCopies = List.of();
+  private volatile boolean closed;
 
   // Guarded by this. Most members never need the worker.
+  private StoreRepair.@Nullable Parts parts;
   private @Nullable Worker worker;
-  private boolean closed;
 
-  private final AtomicReference<@Nullable Throwable> found = new AtomicReference<>();
-
-  /** The events of the context stop the member. */
-  public CorruptionWatch(StartupContext context, MemberStorage storage, MemberHealth health) {
+  /**
+   * The events of the context stop the member.
+   *
+   * @param replacedStores during the start
+   */
+  public CorruptionWatch(
+      StartupContext context, MemberStorage storage, MemberHealth health, int replacedStores) {
     this.context = context;
     this.storage = storage;
     this.health = health;
+    this.ofStore = new Suspicion(context.clock());
+    this.ofWal = new Suspicion(context.clock());
+    storeRepairs.add(replacedStores);
+    walRepairs.add(storage.hasDroppedWal() ? 1 : 0);
   }
 
   /** Continues with what earlier runs have found. */
-  public void start() throws IOException {
+  public void start(StoreRepair.Parts running) throws IOException {
     keptCopies = CorruptionMarker.keptCopies(storage.directory());
     CorruptionMarker.read(context.disk(), storage.directory().home())
-        .ifPresent(marker -> record(EngineException.damaged(marker.reason())));
-    if (!keptCopies.isEmpty()) {
-      startWorker();
+        .ifPresent(reason -> ofStore.report(new IOException(reason)));
+    synchronized (this) {
+      parts = running;
+    }
+    if (!keptCopies.isEmpty() || doubtsStore() || ofWal.cause().isPresent()) {
+      wakeWorker();
     }
     storage.whenCompactionFails(cause -> memberFailed("keelson-compact", cause));
   }
 
   @Override
   public void memberFailed(String thread, Throwable cause) {
-    boolean survives =
-        StorageError.of(cause).isBadFile()
-            && SURVIVABLE.contains(thread)
-            && storage.store().members().table().members().size() > 1;
-    if (survives) {
-      if (!health.isCorrupt()) {
-        log.warn("failed to read stored data reader={}: {}", thread, cause.toString());
-      }
-      record(cause);
-    } else {
+    if (!StorageError.of(cause).isBadFile() || !SURVIVABLE.contains(thread)) {
       context.events().memberFailed(thread, cause);
+    } else if ((thread.equals(WAL_READ) ? ofWal : ofStore).report(cause)) {
+      log.warn("failed to read stored data reader={}: {}", thread, cause.getMessage());
+      wakeWorker();
     }
   }
 
@@ -100,18 +116,18 @@ public final class CorruptionWatch implements MemberEvents, AutoCloseable {
     context.events().memberExpelled(how);
   }
 
-  private void record(Throwable cause) {
-    if (found.compareAndSet(null, cause)) {
-      health.corruptionFound();
-      startWorker();
+  private synchronized void wakeWorker() {
+    if (worker != null) {
+      worker.wake();
+    } else if (parts != null && !closed) {
+      worker = context.workers().worker(WORKER);
+      worker.start(new Rounds(parts));
     }
   }
 
-  private synchronized void startWorker() {
-    if (worker == null && !closed) {
-      worker = context.workers().worker(WORKER);
-      worker.start(new Rounds());
-    }
+  /** Whether a read of the store has failed, which is neither refuted nor repaired yet. */
+  public boolean doubtsStore() {
+    return ofStore.cause().isPresent();
   }
 
   /** Present while the member runs on corrupt data. */
@@ -125,61 +141,63 @@ public final class CorruptionWatch implements MemberEvents, AutoCloseable {
     return storage.directory().root().toAbsolutePath();
   }
 
-  /** The number of corrupt copies that repairs have left, and that no operator has deleted yet. */
+  /** The number of corrupt copies that rejoins have left, and that no operator has deleted yet. */
   public int keptCopies() {
     return keptCopies.size();
   }
 
+  /** How often the store was replaced since the member started. */
+  public long storeRepairs() {
+    return storeRepairs.sum();
+  }
+
+  /** How often corrupt records of the WAL were dropped since the member started. */
+  public long walRepairs() {
+    return walRepairs.sum();
+  }
+
   private final class Rounds implements Round {
-    private String reported = "";
-    private boolean hasReportedMarkers;
-    private long surveys;
+    private final StoreRepair store;
+    private final WalRepair wal;
+
+    Rounds(StoreRepair.Parts parts) {
+      this.store = new StoreRepair(context, storage, parts, ofStore, storeRepairs, () -> !closed);
+      this.wal = new WalRepair(storage, parts.inbox().repairs(), ofWal, walRepairs);
+    }
 
     @Override
     public long run() {
-      var failure = found.get();
       try {
-        keptCopies = CorruptionMarker.keptCopies(storage.directory());
-        if (failure != null) {
-          new CorruptionMarker(String.valueOf(failure.getMessage()), false)
-              .write(storage.directory());
-        }
-      } catch (IOException e) {
-        // The quorum may need this member, so it continues.
-        if (!hasReportedMarkers) {
-          log.warn("failed to read or write the markers of corrupt data: {}", e.toString());
-        }
-        hasReportedMarkers = true;
-      }
-      if (failure == null || mustStay(String.valueOf(failure.getMessage()))) {
+        // The WAL may hold the only intact copy of what a doubtful store has applied.
+        return ofStore
+            .cause()
+            .map(store::step)
+            .or(() -> ofWal.cause().map(wal::step))
+            .orElseGet(this::countCopies);
+      } catch (EngineException e) {
+        memberFailed(FlushLoop.WORKER, e);
         return PAUSE_NANOS;
       }
-      context.events().memberFailed(WORKER, failure);
-      return WHEN_WOKEN;
     }
 
-    private boolean mustStay(String cause) {
-      var repair = health.decision().repair();
-      if (repair.mayStart()) {
-        return false;
+    private long countCopies() {
+      try {
+        keptCopies = CorruptionMarker.keptCopies(storage.directory());
+      } catch (IOException e) {
+        log.debug("failed to list the corrupt copies: {}", e.toString());
       }
-      if (repair.obstacle().isPresent() && !reported.equals(repair.obstacle().get())) {
-        reported = repair.obstacle().get();
-        log.error(
-            "found corrupt data: {}; this member keeps voting, because {}. {}",
-            cause,
-            reported,
-            NotReadyReason.Code.CORRUPT.advice().orElseThrow());
-      }
-      var table = storage.store().members().table();
-      var peers = PeerHealth.query(context.lookup(), table.clusterId(), table.peerUrls());
-      health.surveyed(peers.survey(++surveys, table, storage.identity().memberId()));
-      return true;
+      return PAUSE_NANOS;
+    }
+
+    @Override
+    public void end() {
+      store.close();
     }
 
     @Override
     public void failed(Throwable cause) {
       context.events().memberFailed(WORKER, cause);
+      store.close();
     }
   }
 

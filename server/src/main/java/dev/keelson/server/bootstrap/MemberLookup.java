@@ -9,6 +9,7 @@ import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.replication.transport.FirstCaller;
 import dev.keelson.server.replication.transport.MemberQuery;
+import dev.keelson.server.replication.transport.SnapshotFetch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,11 @@ public interface MemberLookup {
   default Optional<AutoCloseable> beginWait(ServerConfig config, NotReadyReason reason)
       throws IOException {
     return Optional.empty();
+  }
+
+  /** Receives a snapshot from the peer at this URL. */
+  default void fetch(SnapshotFetch fetch, long peer, String peerUrl) throws IOException {
+    throw new IOException("no snapshot can be fetched");
   }
 
   /** Whether a process with this cluster ID and member ID responds at the URL. */

@@ -5,6 +5,7 @@ import dev.keelson.server.bootstrap.restore.MemberWriter;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.CorruptionMarker;
 import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.datadir.InstallMarker;
 import dev.keelson.server.datadir.MemberFile;
@@ -38,6 +39,7 @@ public final class MemberStorage implements AutoCloseable {
   private final LiveStore store;
   private final Wal wal;
   private final PeerIncarnations peerIncarnations;
+  private final boolean hasDroppedWal;
   private boolean walTaken;
 
   // Guarded by this.
@@ -68,7 +70,12 @@ public final class MemberStorage implements AutoCloseable {
     // would empty the WAL.
     disk.syncDirectory(directory.home());
     this.state = StateDirectory.open(disk, directory.store());
-    var opened = MvccStore.open(context.engines().open(state.live()), context.tuning().store());
+    // A merge that reads a corrupt block makes the store refuse all writes.
+    var engine =
+        CorruptionMarker.read(disk, directory.home()).isPresent()
+            ? context.engines().openWithoutCompactions(state.live())
+            : context.engines().open(state.live());
+    var opened = MvccStore.open(engine, context.tuning().store());
     this.store =
         new LiveStore(
             opened,
@@ -78,9 +85,10 @@ public final class MemberStorage implements AutoCloseable {
             this::compactionFailed,
             config.resources().backup().isEmpty());
     closeStack.add(store);
+    this.hasDroppedWal = log.flatMap(StoppedLog::damage).isPresent();
     this.wal =
         log.isPresent()
-            ? log.get().openForWriting()
+            ? log.get().openForWriting(opened.applied())
             : Wal.open(disk, directory.wal(), file.walIdentity(), context.walConfig(config));
     closeStack.add(this::closeWalUnlessTaken);
     for (var path : List.of(directory.wal(), directory.store(), state.live())) {
@@ -134,6 +142,11 @@ public final class MemberStorage implements AutoCloseable {
       wal.resetTo(applied);
     }
     installMarker().clear();
+  }
+
+  /** Whether this start has dropped corrupt records of the WAL. */
+  boolean hasDroppedWal() {
+    return hasDroppedWal;
   }
 
   public ServerIdentity identity() {

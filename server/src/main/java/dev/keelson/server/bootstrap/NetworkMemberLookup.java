@@ -10,6 +10,7 @@ import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.replication.transport.FirstCaller;
 import dev.keelson.server.replication.transport.MemberQuery;
+import dev.keelson.server.replication.transport.SnapshotFetch;
 import dev.keelson.tls.TlsContexts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -49,6 +50,11 @@ public record NetworkMemberLookup(MemberQuery query, SrvRecords records, boolean
   @Override
   public Optional<MemberQuery.Answer> askHealth(String peerUrl, Duration timeout) {
     return query.ask(peerUrl, Optional.empty(), timeout);
+  }
+
+  @Override
+  public void fetch(SnapshotFetch fetch, long peer, String peerUrl) throws IOException {
+    fetch.from(peer, peerUrl, tls());
   }
 
   @Override

@@ -3,25 +3,24 @@ package dev.keelson.server.bootstrap;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
-import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.ServerIdentity;
-import dev.keelson.server.health.Survey;
 import dev.keelson.server.replication.transport.MemberQuery;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the other processes of a cluster report about themselves, by peer URL. */
 public record PeerHealth(Map<String, MemberQuery.Answer> responses) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** A peer that can send a store. */
+  public record Source(long id, String url) {}
 
   /** Asks at these URLs, and then the other members that the responses list. Blocks. */
   static PeerHealth query(MemberLookup lookup, long clusterId, List<String> urls) {
@@ -60,27 +59,36 @@ public record PeerHealth(Map<String, MemberQuery.Answer> responses) {
         .anyMatch(itself -> itself.isStarted() && itself.incarnation() == member.incarnation());
   }
 
-  private boolean isCorrupt(Member member) {
-    return of(member)
-        .flatMap(response -> response.waitsFor().stream())
-        .anyMatch(reason -> reason.code() == NotReadyReason.Code.CORRUPT);
+  /** The peers that know this member's data directory and offer a store, the newest first. */
+  List<Source> sources(ServerIdentity self, long minIndex) {
+    return responses.entrySet().stream()
+        .filter(one -> one.getValue().by() != self.memberId())
+        .filter(one -> one.getValue().snapshotIndex() >= Math.max(1, minIndex))
+        .filter(
+            one ->
+                one.getValue().members().find(self.memberId()).stream()
+                    .anyMatch(known -> known.incarnation() == self.incarnation()))
+        .sorted(Comparator.comparingLong(one -> -one.getValue().snapshotIndex()))
+        .map(one -> new Source(one.getValue().by(), one.getKey()))
+        .toList();
   }
 
-  /** What the responses say about the members other than the one with this ID. */
-  Survey survey(long number, MemberTable table, long id) {
-    Function<Predicate<Member>, Set<Long>> others =
-        filter ->
-            table.members().stream()
-                .filter(one -> one.id() != id && !Lineage.areRelated(one.id(), id))
-                .filter(filter)
-                .map(Member::id)
-                .collect(Collectors.toSet());
-    return new Survey(
-        number,
-        table,
-        others.apply(this::isHealthy),
-        others.apply(this::isCorrupt),
-        others.apply(one -> isRejoining(table, one)));
+  /** Why the others cannot replace the member with this ID now. */
+  Optional<String> obstacleToRejoin(MemberTable table, long id) {
+    var others =
+        table.members().stream()
+            .filter(one -> one.id() != id && !Lineage.areRelated(one.id(), id))
+            .toList();
+    int needed = table.voters().size() / 2 + 1;
+    long ready = others.stream().filter(one -> !one.learner() && isHealthy(one)).count();
+    if (ready < needed) {
+      return Optional.of(
+          "a rejoin requires %d other healthy voters, but found %d".formatted(needed, ready));
+    }
+    return others.stream()
+        .filter(one -> isRejoining(table, one))
+        .findFirst()
+        .map(one -> "member " + one.nameOrId() + " must finish its rejoin first");
   }
 
   /**

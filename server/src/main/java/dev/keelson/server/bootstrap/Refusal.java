@@ -27,6 +27,7 @@ public enum Refusal {
   CANNOT_REJOIN_YET(1),
   WOULD_SPLIT_CLUSTER(1),
   DATA_OF_ANOTHER_MEMBER(1),
+  READ_ERROR(1),
   REMOVED(0),
   CANNOT_REPAIR_YET(72),
   CORRUPT(72),
@@ -38,8 +39,8 @@ public enum Refusal {
 
   static final String REPLACE_MEMBER =
       "; keep this data. If a majority of the other members is healthy, move the data directory"
-          + " aside and replace the member. Otherwise run keelson recover on an intact member, or"
-          + " restore a backup";
+          + " aside and replace the member. Otherwise run keelson recover on an intact member,"
+          + " restore a backup, or save the readable keys with keelson snapshot salvage";
 
   private final int exitCode;
 

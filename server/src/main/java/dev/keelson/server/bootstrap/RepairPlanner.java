@@ -3,16 +3,17 @@ package dev.keelson.server.bootstrap;
 import dev.keelson.server.bootstrap.StartupPlan.AwaitCaller;
 import dev.keelson.server.bootstrap.StartupPlan.QueryHealth;
 import dev.keelson.server.bootstrap.StartupPlan.ReadCorruptData;
+import dev.keelson.server.bootstrap.StartupPlan.ReadErrorAge;
 import dev.keelson.server.bootstrap.StartupPlan.Refuse;
 import dev.keelson.server.bootstrap.StartupPlan.Rejoin;
 import dev.keelson.server.bootstrap.StartupPlan.Repair;
+import dev.keelson.server.bootstrap.StartupPlan.ReplaceStore;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.datadir.CorruptData;
 import dev.keelson.server.datadir.PreviousIdentity;
-import dev.keelson.server.health.RepairDecision;
 import dev.keelson.server.health.StorageError;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,41 +22,53 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Turns the refusal of corrupt data into a rejoin, if a healthy majority has the data (ADR 33).
+ * Turns the refusal of corrupt data into the smallest repair (ADR 33): another read, a store from a
+ * peer, or a rejoin.
  *
  * @param refusal applies if no repair is possible
  */
 record RepairPlanner(StartupFacts facts, Refuse refusal) {
-  private static final int MAX_REPAIRS = 3;
-
-  /** For the WAL, and for compactions of the new store. */
-  private static final long SPARE_BYTES = 256L << 20;
+  private static final int MAX_REJOINS = 3;
 
   /** Peers try to connect at least once per second. */
   private static final Duration LISTEN = Duration.ofSeconds(3);
 
   static boolean waits(StartupPlan plan) {
-    return plan instanceof Refuse refused && refused.reason() == Refusal.CANNOT_REPAIR_YET;
+    return plan instanceof Refuse refused
+        && List.of(Refusal.CANNOT_REPAIR_YET, Refusal.READ_ERROR).contains(refused.reason());
   }
 
   StartupPlan plan() {
-    var flags = facts.config().membership();
+    var error = StorageError.of(refusal.exception());
     boolean isCorrupt =
         List.of(Refusal.CORRUPT, Refusal.DIVERGED, Refusal.WAL_LOST).contains(refusal.reason())
-            || StorageError.of(refusal.exception()).isBadFile();
-    if (!isCorrupt
-        || !flags.rejoin()
-        || flags.forceNewCluster()
-        || facts.directory().hasFirstLayout()) {
+            || error.isBadFile();
+    if (!isCorrupt || facts.config().membership().forceNewCluster()) {
       return refusal;
     }
+    return error == StorageError.UNREADABLE
+        ? facts.after(
+            new ReadErrorAge(),
+            age ->
+                age.compareTo(Suspicion.LASTING) < 0
+                    ? Refusal.READ_ERROR.because("%s; the error may pass", cause())
+                    : repair())
+        : repair();
+  }
+
+  private StartupPlan repair() {
     return facts.after(
         new ReadCorruptData(),
         data ->
             data.identity()
                 .filter(unused -> !data.needsOperator())
+                .filter(unused -> data.walBase().isPresent() || mayRejoin())
                 .map(self -> findPeers(data, self))
                 .orElse(refusal));
+  }
+
+  private boolean mayRejoin() {
+    return facts.config().membership().rejoin() && !facts.directory().hasFirstLayout();
   }
 
   /** The flags of a cluster's first member name no peers, but later members keep calling it. */
@@ -90,10 +103,25 @@ record RepairPlanner(StartupFacts facts, Refuse refusal) {
               .orElse(facts.urls().others().isEmpty());
       return isAlone ? refusal : refuse(Refusal.CANNOT_REPAIR_YET, "no other member responds");
     }
+    if (data.walBase().isPresent()) {
+      var sources = peers.sources(self, data.walBase().getAsLong());
+      if (!sources.isEmpty()) {
+        return new ReplaceStore(cause(), sources);
+      }
+    }
+    return mayRejoin()
+        ? rejoin(data, self, peers)
+        : refuse(Refusal.CANNOT_REPAIR_YET, StoreFetcher.NO_SOURCE);
+  }
+
+  /** Also for a lost store, if the other members are healthy but too old to send one. */
+  private StartupPlan rejoin(CorruptData data, ServerIdentity self, PeerHealth peers) {
     var table = peers.members().orElseThrow();
-    var obstacle = RepairDecision.obstacle(peers.survey(0, table, self.memberId()));
+    var obstacle = peers.obstacleToRejoin(table, self.memberId());
     if (obstacle.isPresent()) {
-      return refuse(Refusal.CANNOT_REPAIR_YET, obstacle.get());
+      return refuse(
+          Refusal.CANNOT_REPAIR_YET,
+          data.walBase().isPresent() ? StoreFetcher.NO_SOURCE : obstacle.get());
     }
     var previous =
         PreviousIdentity.of(table, facts.name(), facts.urls().own())
@@ -104,20 +132,15 @@ record RepairPlanner(StartupFacts facts, Refuse refusal) {
       return refuse(
           refusal.reason(), "the cluster does not know this data as member " + facts.name());
     }
-    if (data.repairs() >= MAX_REPAIRS) {
+    if (data.repairs() >= MAX_REJOINS) {
       return refuse(
-          refusal.reason(),
-          ("the limit of %d automatic repairs is reached: replace the disk, or move"
-                  + " member.lost* out of %s")
-              .formatted(MAX_REPAIRS, facts.directory().root()));
+          Refusal.CANNOT_REPAIR_YET,
+          "the limit of %d corrupt copies is reached: replace the disk, or move member.lost* out of %s"
+              .formatted(MAX_REJOINS, facts.directory().root()));
     }
-    long needed = data.storeBytes() + SPARE_BYTES;
-    return data.freeBytes() < needed
-        ? refuse(
-            refusal.reason(),
-            "a repair requires %d bytes of disk space, but %d are free"
-                .formatted(needed, data.freeBytes()))
-        : new Repair(cause(), new Rejoin(table, previous.get()));
+    return StoreFetcher.lackOfSpace(data.storeBytes(), data.freeBytes())
+        .<StartupPlan>map(lack -> refuse(Refusal.CANNOT_REPAIR_YET, lack))
+        .orElseGet(() -> new Repair(cause(), new Rejoin(table, previous.get())));
   }
 
   /** Under the same ID, a cluster of another timeline knows another data directory. */

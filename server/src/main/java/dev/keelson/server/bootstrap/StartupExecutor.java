@@ -12,6 +12,7 @@ import dev.keelson.server.bootstrap.StartupPlan.MoveAside;
 import dev.keelson.server.bootstrap.StartupPlan.Refuse;
 import dev.keelson.server.bootstrap.StartupPlan.Rejoin;
 import dev.keelson.server.bootstrap.StartupPlan.Repair;
+import dev.keelson.server.bootstrap.StartupPlan.ReplaceStore;
 import dev.keelson.server.bootstrap.StartupPlan.Restart;
 import dev.keelson.server.bootstrap.StartupPlan.StartRestored;
 import dev.keelson.server.bootstrap.StartupPlan.Updates;
@@ -19,7 +20,6 @@ import dev.keelson.server.bootstrap.restore.EtcdTakeover;
 import dev.keelson.server.bootstrap.restore.MemberWriter;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.MemberTable;
-import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.datadir.CorruptionMarker;
@@ -40,7 +40,6 @@ import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,18 +48,32 @@ import org.slf4j.LoggerFactory;
 public final class StartupExecutor {
   private static final Logger log = LoggerFactory.getLogger(StartupExecutor.class);
 
-  /** The longest sequence is an import, a forced new cluster and a restart. */
-  private static final int MAX_DECISIONS = 8;
+  /** More than an import, a forced new cluster, a repair and a restart need. Waits do not count. */
+  private static final int MAX_DECISIONS = 12;
 
   private final ServerConfig config;
   private final StartupContext context;
   private final CloseStack held;
+  private final StartupRepair repair;
   private final StartupObserver observer;
   private final boolean homeExisted;
   private final DataDirectory directory;
 
-  private StartupExecutor(ServerConfig config, StartupContext context, CloseStack held)
+  /** Starts a member on its open data. */
+  @FunctionalInterface
+  public interface Starter<T> {
+    /**
+     * Takes ownership of the data.
+     *
+     * @param replacedStores the number of repairs during this start
+     */
+    T start(MemberStorage storage, int replacedStores) throws IOException, StartException;
+  }
+
+  private StartupExecutor(
+      ServerConfig config, StartupContext context, CloseStack held, StartupRepair repair)
       throws IOException {
+    this.repair = repair;
     this.config = config;
     this.context = context;
     this.held = held;
@@ -79,14 +92,22 @@ public final class StartupExecutor {
    */
   public static MemberStorage open(ServerConfig config, StartupContext context)
       throws StartException {
+    return open(config, context, (storage, unused) -> storage);
+  }
+
+  /** The same, and repairs the store if the starter fails to read it. */
+  public static <T> T open(ServerConfig config, StartupContext context, Starter<T> starter)
+      throws StartException {
     var held = new CloseStack();
-    try {
-      for (int decisions = 0; decisions < MAX_DECISIONS; decisions++) {
-        var opened = new StartupExecutor(config, context, held).run(decisions == 0);
-        if (opened.isPresent()) {
-          return opened.get();
+    try (var repair = new StartupRepair(config, context)) {
+      for (int left = MAX_DECISIONS; left > 0; ) {
+        int waits = repair.waits();
+        var started = new StartupExecutor(config, context, held, repair).run(starter);
+        if (started.isPresent()) {
+          return started.get();
         }
         held.close();
+        left = repair.waits() > waits ? MAX_DECISIONS : left - 1;
       }
       throw new StartException(config.identity().dataDir() + " keeps changing during the start");
     } catch (IOException | UncheckedIOException | EngineException e) {
@@ -105,22 +126,29 @@ public final class StartupExecutor {
   }
 
   /** Returns empty if the directory must be read and planned for again. */
-  private Optional<MemberStorage> run(boolean isFirstRead) throws IOException, StartException {
+  private <T> Optional<T> run(Starter<T> starter) throws IOException, StartException {
     if (observer.state() instanceof MemberData || observer.state() instanceof Empty) {
       new DataPermissions(directory).restrict(); // also if the start then waits or fails
     }
-    var planned = observer.decide();
-    if (isFirstRead && (planned instanceof Repair || RepairPlanner.waits(planned))) {
-      log.warn("reading {} again, because it seems to be corrupt", directory.root());
-      return Optional.empty(); // one wrong read must not cost the cluster a copy of its data
+    var decision = observer.decide(repair);
+    if (repair.mustReadAgain(decision)) {
+      return Optional.empty();
     }
-    var decision = awaitRepair(planned);
+    if (RepairPlanner.waits(decision)) {
+      repair.await((Refuse) decision);
+      return Optional.empty();
+    }
     try {
-      return act(decision);
+      var opened = act(decision);
+      return opened.isPresent()
+          ? Optional.of(starter.start(opened.get(), repair.replacedStores()))
+          : Optional.empty();
     } catch (EngineException e) {
-      if (!(decision instanceof Restart) || !recordCorruption(directory, e)) {
+      boolean usedStore = decision instanceof Restart || decision instanceof StartRestored;
+      if (!usedStore || !StorageError.of(e).isBadFile()) {
         throw e;
       }
+      repair.storeFailed(e);
       return Optional.empty();
     } catch (StartException e) {
       // A directory that the operator made may be a link to a volume. Only a restore needs it gone.
@@ -130,53 +158,6 @@ public final class StartupExecutor {
         directory.deleteIfOnlyLocked();
       }
       throw e;
-    }
-  }
-
-  /** Returns whether the failure is new corruption, for which the start must be planned again. */
-  public static boolean recordCorruption(DataDirectory directory, EngineException failure) {
-    try {
-      var known = CorruptionMarker.read(directory.disk(), directory.home());
-      if (!StorageError.of(failure).isBadFile()
-          || known.filter(CorruptionMarker::hasStopped).isPresent()) {
-        return false;
-      }
-      new CorruptionMarker(String.valueOf(failure.getMessage()), true).write(directory);
-      return true;
-    } catch (IOException e) {
-      failure.addSuppressed(e);
-      return false;
-    }
-  }
-
-  /** A member may have no supervisor that would start it again. */
-  private Decision awaitRepair(Decision first) throws IOException, StartException {
-    if (!RepairPlanner.waits(first)) {
-      return first;
-    }
-    try (var waiting = new CloseStack()) {
-      var probes =
-          context
-              .lookup()
-              .beginWait(
-                  config, NotReadyReason.Code.CORRUPT.with(directory.root().toAbsolutePath()));
-      probes.ifPresent(waiting::add);
-      var decision = first;
-      String reported = "";
-      while (probes.isPresent() && RepairPlanner.waits(decision)) {
-        String reason = String.valueOf(((Refuse) decision).exception().getMessage());
-        if (!reason.equals(reported)) {
-          log.error(
-              "waiting to repair this member automatically: {}. {}",
-              reason.replace(Refusal.REPLACE_MEMBER, ""),
-              NotReadyReason.Code.CORRUPT.advice().orElseThrow());
-          reported = reason;
-        }
-        context.lookup().rest(Duration.ofSeconds(1));
-        context.disk().verifyPins();
-        decision = observer.decideAgain();
-      }
-      return decision;
     }
   }
 
@@ -199,15 +180,16 @@ public final class StartupExecutor {
       case StartRestored(var updates) -> {
         return restart(updates);
       }
+      case ReplaceStore plan -> repair.replaceStore(directory, (MemberData) observer.state(), plan);
       case Repair(String cause, var next) -> {
-        log.error("repairing this member from its peers: {}; check its disk", cause);
-        new CorruptionMarker(cause, true).write(directory);
+        log.error("rejoining under a new ID: {}; check the disk", cause);
+        CorruptionMarker.write(directory, cause);
         return act(new MoveAside(next));
       }
       case MoveAside(var next) -> {
         held.close();
         directory.moveAside();
-        var emptied = new StartupExecutor(config, context, held);
+        var emptied = new StartupExecutor(config, context, held, repair);
         return emptied.observer.state() instanceof Empty ? emptied.act(next) : Optional.empty();
       }
       case CreateStore(var cluster) -> {
@@ -263,12 +245,7 @@ public final class StartupExecutor {
         new MemberStorage(config, context, directory, file, Optional.empty(), data.log(), held);
     logIgnoredFlags(storage.store().members().table(), updates);
     directory.recordForced(config.membership().forceNewCluster(), true);
-    if (((MemberData) observer.state()).corruption().isPresent()
-        && observer.verifyStore().isEmpty()) {
-      log.warn(
-          "the data that failed a read in an earlier run has passed verification; check the disk");
-      CorruptionMarker.clear(directory);
-    }
+
     if (updates.deletesExclusion()) {
       Exclusion.clear(context.disk(), directory.home());
     }
@@ -324,7 +301,7 @@ public final class StartupExecutor {
         data.last().term(),
         data.last().index(),
         StartupPlanner.names(latest.others(id)));
-    try (var wal = data.log().orElseThrow().openForWriting()) {
+    try (var wal = data.log().orElseThrow().openForWriting(data.summary().applied())) {
       if (data.isAhead()) {
         wal.resetTo(data.last());
       }

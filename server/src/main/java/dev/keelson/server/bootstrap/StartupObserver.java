@@ -12,10 +12,10 @@ import dev.keelson.server.bootstrap.StartupPlan.QueryHealth;
 import dev.keelson.server.bootstrap.StartupPlan.QueryPeers;
 import dev.keelson.server.bootstrap.StartupPlan.ReadCorruptData;
 import dev.keelson.server.bootstrap.StartupPlan.ReadData;
+import dev.keelson.server.bootstrap.StartupPlan.ReadErrorAge;
 import dev.keelson.server.bootstrap.StartupPlan.Refuse;
 import dev.keelson.server.bootstrap.StartupPlan.ReplayWal;
 import dev.keelson.server.bootstrap.StartupPlan.Resolve;
-import dev.keelson.server.bootstrap.StartupPlan.VerifyStore;
 import dev.keelson.server.bootstrap.StartupPlan.Wait;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.config.ServerConfig;
@@ -26,7 +26,6 @@ import dev.keelson.server.datadir.DirectoryState.MemberData;
 import dev.keelson.server.datadir.DirectoryState.WalOnly;
 import dev.keelson.server.datadir.DirectoryState.WalState;
 import dev.keelson.server.datadir.StoredData;
-import dev.keelson.server.health.StorageError;
 import dev.keelson.server.support.CloseStack;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import dev.keelson.storage.snapshot.StateDirectory;
@@ -40,6 +39,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,8 +56,6 @@ public final class StartupObserver {
   /** A caller's claims are unverified, so only this many of its URLs are queried. */
   private static final int MAX_CLAIMED_URLS = 4;
 
-  private static final int REPEATS_PER_READ = 30;
-
   private final ServerConfig config;
   private final StartupContext context;
   private final CloseStack held;
@@ -65,7 +63,7 @@ public final class StartupObserver {
   private final Map<Observation<?>, Object> observed = new HashMap<>();
   private final Set<Path> locked = new HashSet<>();
 
-  private int repeats;
+  private Supplier<Duration> readErrorAge = () -> Duration.ZERO;
   private DirectoryState state;
   private Optional<StoredData> data = Optional.empty();
 
@@ -129,22 +127,10 @@ public final class StartupObserver {
     }
   }
 
-  /** Decides with new responses of the peers. */
-  Decision decideAgain() throws IOException, StartException {
-    observed.keySet().removeIf(observation -> observation instanceof QueryHealth);
-    // Read errors may end, and disk space may be added.
-    if (++repeats % REPEATS_PER_READ == 0) {
-      observed.remove(new ReadCorruptData());
-      observed
-          .values()
-          .removeIf(
-              result ->
-                  result instanceof Optional<?> failure
-                      && failure.orElse(null) instanceof EngineException engine
-                      && StorageError.of(engine) == StorageError.UNREADABLE);
-      unreadable = Optional.empty();
-      state = directory.inspect();
-    }
+  /** The same after earlier attempts of this start. */
+  Decision decide(StartupRepair repair) throws IOException, StartException {
+    readErrorAge = repair::readErrorAge;
+    unreadable = repair.takeStoreFailure().map(cause -> Refusal.of(cause, directory.root()));
     return decide();
   }
 
@@ -159,13 +145,8 @@ public final class StartupObserver {
     }
   }
 
-  /**
-   * Reads every block of the store, unless this start has done so, and returns the first failure.
-   */
+  /** Reads every block of the store, and returns the first failure. */
   public Optional<EngineException> verifyStore() throws IOException {
-    if (observed.get(new VerifyStore()) instanceof Optional<?> failure) {
-      return failure.map(EngineException.class::cast);
-    }
     try {
       context.engines().verify(StateDirectory.find(context.disk(), directory.store()));
       return Optional.empty();
@@ -179,10 +160,10 @@ public final class StartupObserver {
     return switch (observation) {
       case ReadData() -> readData().summary();
       case ReplayWal() -> data.orElseThrow().latest();
-      case VerifyStore() -> verifyStore();
+      case ReadErrorAge() -> readErrorAge.get();
       case ReadCorruptData() -> {
         lock(directory.home());
-        yield CorruptData.read(directory, context.engines());
+        yield CorruptData.read(directory, context.engines(), context.walConfig(config));
       }
       case QueryHealth(long cluster, var urls) -> PeerHealth.query(lookup, cluster, urls);
       case Discover() -> lookup.discover(config);

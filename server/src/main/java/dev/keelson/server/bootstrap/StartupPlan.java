@@ -9,7 +9,6 @@ import dev.keelson.server.datadir.CorruptData;
 import dev.keelson.server.datadir.DataSummary;
 import dev.keelson.server.datadir.LatestState;
 import dev.keelson.server.datadir.PreviousIdentity;
-import dev.keelson.storage.mvcc.engine.EngineException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +27,8 @@ public sealed interface StartupPlan {
   /** Also reads the entries that the store has not applied. */
   record ReplayWal() implements Observation<LatestState> {}
 
-  /** Reads every block of the store, and returns the first failure. */
-  record VerifyStore() implements Observation<Optional<EngineException>> {}
+  /** For how long the reads of this start have failed. */
+  record ReadErrorAge() implements Observation<Duration> {}
 
   /** Reads what is left of corrupt data. */
   record ReadCorruptData() implements Observation<CorruptData> {}
@@ -86,6 +85,9 @@ public sealed interface StartupPlan {
 
   /** Marks the data as corrupt, renames it, and then starts without it. */
   record Repair(String cause, Rejoin next) implements Decision {}
+
+  /** Fetches a store from one of these peers, and keeps the ID and the WAL. */
+  record ReplaceStore(String cause, List<PeerHealth.Source> sources) implements Decision {}
 
   /** Creates the store of a member that already has its identity. */
   record CreateStore(MemberTable cluster) implements Decision {}

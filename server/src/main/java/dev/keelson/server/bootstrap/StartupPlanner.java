@@ -26,9 +26,6 @@ import dev.keelson.server.bootstrap.StartupPlan.ReadData;
 import dev.keelson.server.bootstrap.StartupPlan.Refuse;
 import dev.keelson.server.bootstrap.StartupPlan.Rejoin;
 import dev.keelson.server.bootstrap.StartupPlan.ReplayWal;
-import dev.keelson.server.bootstrap.StartupPlan.Restart;
-import dev.keelson.server.bootstrap.StartupPlan.StartRestored;
-import dev.keelson.server.bootstrap.StartupPlan.VerifyStore;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.datadir.DataDirectory;
@@ -67,31 +64,8 @@ final class StartupPlanner {
   }
 
   static StartupPlan plan(StartupFacts facts) {
-    var planner = new StartupPlanner(facts);
-    return planner.orRepair(planner.plan());
-  }
-
-  /** A member whose WAL is intact may keep voting until its store can be repaired. */
-  private StartupPlan orRepair(StartupPlan plan) {
-    if (plan instanceof Refuse refusal) {
-      return new RepairPlanner(facts, refusal).plan();
-    }
-    boolean usesStore =
-        plan instanceof Restart || plan instanceof StartRestored || plan instanceof ForceNewCluster;
-    if (!usesStore
-        || !(facts.state() instanceof MemberData member)
-        || member.corruption().isEmpty()) {
-      return plan;
-    }
-    return facts.after(
-        new VerifyStore(),
-        failure -> {
-          var repair =
-              failure.map(cause -> orRepair(Refusal.of(cause, directory.root()))).orElse(plan);
-          return RepairPlanner.waits(repair) && !member.corruption().orElseThrow().hasStopped()
-              ? plan
-              : repair;
-        });
+    var plan = new StartupPlanner(facts).plan();
+    return plan instanceof Refuse refusal ? new RepairPlanner(facts, refusal).plan() : plan;
   }
 
   private StartupPlan plan() {

@@ -2,41 +2,85 @@ package dev.keelson.server.datadir;
 
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.datadir.DirectoryState.MemberData;
 import dev.keelson.server.state.apply.MemberRegister;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import dev.keelson.storage.mvcc.engine.EngineFactory;
 import dev.keelson.storage.snapshot.StateDirectory;
 import dev.keelson.storage.wal.LogFiles;
+import dev.keelson.storage.wal.StoppedLog;
+import dev.keelson.storage.wal.WalConfig;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * What can still be read of a corrupt data directory.
  *
  * @param identity with the incarnation 0 if only the WAL names the member
  * @param members as of the store's last flush
+ * @param walBase present if the member has everything but its store; a replacement must reach it
  * @param needsOperator whether the data may hold writes that the cluster lacks
- * @param repairs the number of corrupt copies that earlier repairs have left
+ * @param repairs the number of corrupt copies that earlier rejoins have left
  */
 public record CorruptData(
     Optional<ServerIdentity> identity,
     Optional<MemberTable> members,
+    OptionalLong walBase,
     boolean needsOperator,
     int repairs,
     long storeBytes,
     long freeBytes) {
 
   /** Changes nothing. */
-  public static CorruptData read(DataDirectory directory, EngineFactory engines)
+  public static CorruptData read(DataDirectory directory, EngineFactory engines, WalConfig wal)
       throws IOException {
     return new CorruptData(
         identity(directory),
         members(directory, engines),
+        walBase(directory, engines, wal),
         needsOperator(directory),
         CorruptionMarker.keptCopies(directory).size(),
-        StateDirectory.storeBytes(directory.disk(), directory.store()),
+        storeBytes(directory),
         directory.disk().usableBytes(directory.root()));
+  }
+
+  private static OptionalLong walBase(DataDirectory directory, EngineFactory engines, WalConfig wal)
+      throws IOException {
+    if (!(directory.inspect() instanceof MemberData member)
+        || member.wal() != DirectoryState.WalState.PRESENT
+        || member.membership().damage().isPresent()
+        || member.membership().exclusion().isPresent()
+        || hasLostEntries(directory, member, engines, wal)) {
+      return OptionalLong.empty();
+    }
+    try (var log =
+        StoppedLog.open(directory.disk(), directory.wal(), member.file().walIdentity(), wal)) {
+      return OptionalLong.of(log.base().index());
+    } catch (IOException e) {
+      return OptionalLong.empty();
+    }
+  }
+
+  /** A store that has applied entries which the WAL lacks is the only witness of their loss. */
+  private static boolean hasLostEntries(
+      DataDirectory directory, MemberData member, EngineFactory engines, WalConfig wal) {
+    try (var data = new StoredData(directory, member, engines, wal, false)) {
+      var summary = data.summary();
+      return summary.wal() instanceof DataSummary.WalCheck.Mismatch mismatch
+          && summary.applied().index() >= mismatch.firstIndex() - 1;
+    } catch (IOException | EngineException e) {
+      return false;
+    }
+  }
+
+  private static long storeBytes(DataDirectory directory) {
+    try {
+      return StateDirectory.storeBytes(directory.disk(), directory.store());
+    } catch (IOException e) {
+      return 0;
+    }
   }
 
   private static boolean needsOperator(DataDirectory directory) {

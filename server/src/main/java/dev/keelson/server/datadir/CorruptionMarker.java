@@ -8,25 +8,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Records that a member has found a corrupt or unreadable file, so that its next start verifies the
- * whole store. The marker stays in data that is moved aside, where it counts the repairs.
- *
- * @param hasStopped whether the member did not keep running on the data
+ * Records that a member has found a corrupt or unreadable file, so that its next run verifies the
+ * store before it merges any files. The marker stays in data that is moved aside for a rejoin.
  */
-public record CorruptionMarker(String reason, boolean hasStopped) {
-  public static Optional<CorruptionMarker> read(Disk disk, Path home) throws IOException {
-    boolean hasStopped = MarkerFile.CORRUPT_STOPPED.exists(disk, home);
-    return MarkerFile.CORRUPT
-        .readText(disk, home)
-        .map(text -> new CorruptionMarker(text, hasStopped));
+public final class CorruptionMarker {
+  private CorruptionMarker() {}
+
+  /** The recorded reason; empty if there is no marker. */
+  public static Optional<String> read(Disk disk, Path home) throws IOException {
+    return MarkerFile.CORRUPT.readText(disk, home);
   }
 
   /** The first reason is kept. */
-  public void write(DataDirectory directory) throws IOException {
+  public static void write(DataDirectory directory, String reason) throws IOException {
     MarkerFile.CORRUPT.create(directory.disk(), directory.home(), reason);
-    if (hasStopped) {
-      MarkerFile.CORRUPT_STOPPED.create(directory.disk(), directory.home(), "");
-    }
   }
 
   public static void clear(DataDirectory directory) throws IOException {
@@ -34,7 +29,13 @@ public record CorruptionMarker(String reason, boolean hasStopped) {
     MarkerFile.CORRUPT.delete(directory.disk(), directory.home());
   }
 
-  /** The directories that earlier repairs have left. */
+  /** The store was replaced, so neither a failed read nor a divergence applies to it. */
+  public static void clearAll(DataDirectory directory) throws IOException {
+    MarkerFile.DIVERGED.delete(directory.disk(), directory.home());
+    clear(directory);
+  }
+
+  /** The directories that rejoins after corruption have left. */
   public static List<Path> keptCopies(DataDirectory directory) throws IOException {
     var copies = new ArrayList<Path>();
     for (String name : directory.movedAside()) {

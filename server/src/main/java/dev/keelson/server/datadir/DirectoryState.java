@@ -34,13 +34,14 @@ public sealed interface DirectoryState {
    * A member's data.
    *
    * @param diverged why the store cannot be trusted
+   * @param corruption see {@link CorruptionMarker}
    * @param installing the snapshot that was being installed
    */
   record MemberData(
       MemberFile file,
       WalState wal,
       Optional<String> diverged,
-      Optional<CorruptionMarker> corruption,
+      Optional<String> corruption,
       Optional<LogPosition> installing,
       Membership membership)
       implements DirectoryState {

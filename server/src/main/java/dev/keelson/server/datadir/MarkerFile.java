@@ -33,6 +33,7 @@ enum MarkerFile {
   DIVERGED("DIVERGED"),
   /** See {@link CorruptionMarker}. */
   CORRUPT("CORRUPT"),
+  /** How 0.3.0 barred corrupt data. Only deleted. */
   CORRUPT_STOPPED("CORRUPT.stopped"),
 
   /** See {@link Exclusion}. */

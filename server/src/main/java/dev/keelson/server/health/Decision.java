@@ -11,18 +11,11 @@ public record Decision(
     Progress progress,
     Shedding shedding,
     Space space,
-    Leadership leadership,
-    RepairDecision repair) {
+    Leadership leadership) {
 
   /** Before the first tick. */
   static final Decision NONE =
-      new Decision(
-          Set.of(),
-          Progress.NONE,
-          Shedding.NONE,
-          Space.ENOUGH,
-          Leadership.NONE,
-          RepairDecision.NONE);
+      new Decision(Set.of(), Progress.NONE, Shedding.NONE, Space.ENOUGH, Leadership.NONE);
 
   public boolean isShedding() {
     return shedding.reason().isPresent();

@@ -1,6 +1,5 @@
 package dev.keelson.server.health;
 
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -9,7 +8,6 @@ import java.util.Set;
  * @param unsyncedBytes appended to the WAL since its last sync
  * @param isDiskCritical whether it has used the part of its reserve that it can spare for writes
  * @param hasSpaceAlarm whether this member's NOSPACE alarm is raised
- * @param survey the latest, while the member is corrupt
  */
 public record Facts(
     Set<Condition> conditions,
@@ -17,8 +15,7 @@ public record Facts(
     long walLatencyMicros,
     long unsyncedBytes,
     boolean isDiskCritical,
-    boolean hasSpaceAlarm,
-    Optional<Survey> survey) {
+    boolean hasSpaceAlarm) {
 
   boolean has(Condition condition) {
     return conditions.contains(condition);

@@ -95,6 +95,11 @@ public final class HealthMonitor {
     raft.accept(new Input.StepDown());
   }
 
+  /** A leader would miss the changes of leases in them, and may reload those only in a new term. */
+  public void skipsEntries() {
+    raft.accept(new Input.StepDown());
+  }
+
   /** Whether the apply loop has entries, and applied none between the last two ticks. */
   public boolean isApplyWaiting() {
     return meter.isWaiting();

@@ -3,8 +3,8 @@ package dev.keelson.server.health;
 import dev.keelson.raft.RaftStatus;
 
 /**
- * Decides who may lead, who sheds clients, who suspends replication and who may repair. It has no
- * state, reads no clock and performs no action.
+ * Decides who may lead, who sheds clients and who suspends replication. It has no state, reads no
+ * clock and performs no action.
  *
  * @param tickMillis between two decisions
  * @param electionMillis the election timeout, in whole ticks
@@ -32,7 +32,6 @@ public record HealthPolicy(long tickMillis, long electionMillis, boolean shedsCl
         own.progress(),
         shedding,
         space,
-        previous.leadership().next(this, own, peers, status, shedding, space),
-        previous.repair().next(own, peers, status));
+        previous.leadership().next(this, own, peers, status, shedding, space));
   }
 }

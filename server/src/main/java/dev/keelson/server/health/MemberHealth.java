@@ -13,7 +13,7 @@ public final class MemberHealth {
   private volatile Decision decision = Decision.NONE;
   private volatile DiskState disk = new DiskState(DiskLevel.ENOUGH, false);
   private volatile boolean corrupt;
-  private volatile Optional<Survey> survey = Optional.empty();
+
   private volatile Supplier<Optional<NotReadyReason>> membership = Optional::empty;
   private volatile Supplier<Optional<NotReadyReason>> stalledThreads = Optional::empty;
 
@@ -32,17 +32,13 @@ public final class MemberHealth {
     disk = new DiskState(level, hasSpaceAlarm);
   }
 
-  /** Lasts until the member restarts. */
-  public void corruptionFound() {
-    corrupt = true;
+  /** Whether the store has failed its verification, and is not replaced yet. */
+  public void setCorrupt(boolean isCorrupt) {
+    corrupt = isCorrupt;
   }
 
   public boolean isCorrupt() {
     return corrupt;
-  }
-
-  public void surveyed(Survey latest) {
-    survey = Optional.of(latest);
   }
 
   /** Sets the source of what the member needs before its cluster accepts it. */
@@ -83,13 +79,7 @@ public final class MemberHealth {
     }
     boolean isCritical = current.level == DiskLevel.CRITICAL;
     return new Facts(
-        Set.copyOf(measured),
-        progress,
-        walMicros,
-        unsyncedBytes,
-        isCritical,
-        current.hasAlarm,
-        survey);
+        Set.copyOf(measured), progress, walMicros, unsyncedBytes, isCritical, current.hasAlarm);
   }
 
   void publish(Decision next) {

@@ -98,13 +98,10 @@ final class Peers {
   /**
    * Whether the others can commit without this member, also under a new leader whose store is
    * current.
-   *
-   * @param trusted narrows the peers that count
    */
-  boolean canCommitWithoutSelf(LongPredicate trusted) {
+  boolean canCommitWithoutSelf() {
     LongPredicate counts =
-        trusted.and(
-            id -> reports.containsKey(id) && Collections.disjoint(conditionsOf(id), UNRELIABLE));
+        id -> reports.containsKey(id) && Collections.disjoint(conditionsOf(id), UNRELIABLE);
     return reports.keySet().stream()
         .filter(id -> counts.test(id) && !has(id, Condition.STORE_BEHIND))
         .anyMatch(id -> canBeElected(id, counts));

@@ -33,8 +33,7 @@ public record Space(
       return ENOUGH;
     }
     long tick = policy.tickMillis();
-    // A corrupt peer counts, because it stays while a member with low disk space would be needed.
-    boolean isSpared = peers.canCommitWithoutSelf(id -> true);
+    boolean isSpared = peers.canCommitWithoutSelf();
     long leaveAt = LEAVE_AFTER_MILLIS + 2 * tick;
     // A leader starts to drain after its transfer.
     long before = status.isLeader() ? Math.min(sparedMillis, leaveAt) : sparedMillis;

@@ -237,6 +237,11 @@ public final class LeaseLoop implements Leases, LeaseListener, AutoCloseable {
   }
 
   @Override
+  public void reopened(MvccStore same) {
+    store = same;
+  }
+
+  @Override
   public void replaced(MvccStore installed) {
     store = installed;
     var leases = new ArrayList<StoredLease>();

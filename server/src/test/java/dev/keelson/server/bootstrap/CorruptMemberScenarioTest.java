@@ -1,5 +1,6 @@
 package dev.keelson.server.bootstrap;
 
+import static dev.keelson.server.bootstrap.StoreDamage.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -15,128 +16,77 @@ import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.api.etcdserverpb.WatchGrpc;
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.status.EtcdError;
-import dev.keelson.machine.work.ReportingRound;
-import dev.keelson.machine.work.Round;
 import dev.keelson.server.Machine;
-import dev.keelson.server.Scrape;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
-import dev.keelson.server.admin.DirectoryExamination;
-import dev.keelson.server.health.RepairDecision;
 import dev.keelson.storage.snapshot.StateDirectory;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Base64;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Corruption stays on its member, which leaves only when the others can do without it. */
+/** Corruption stays on its member, which keeps voting until a peer can send it a store. */
 @Timeout(400)
+@Tag("DK-repair")
 @Tag("full")
 @Tag("safety")
 class CorruptMemberScenarioTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final int KEYS = 60;
-
   @TempDir private Path directory;
-
-  /** How often a corrupt member has decided to keep voting. */
-  private final AtomicInteger repairChecks = new AtomicInteger();
+  private final AtomicBoolean withheld = new AtomicBoolean(true);
 
   @Test
-  void corruptLeaderHelpsToReplaceBothFollowersAndIsRepairedAfterwards() throws Exception {
+  void corruptLeaderHelpsToReplaceAFollowerAndIsRepaired() throws Exception {
     try (var cluster = newCluster().startAll()) {
       int leader = cluster.awaitLeader();
       int wiped = replaceFollowerOfCorruptLeader(cluster, leader, machine -> machine);
-      int next = 3 - leader - wiped;
-      // The operator continues once the corrupt member has seen a healthy majority.
-      await()
-          .atMost(PATIENCE)
-          .during(Duration.ofSeconds(3))
-          .until(cluster.server(leader)::isRunning);
-      cluster.stop(next);
-      cluster.wipe(next);
-      cluster.start(next);
-
-      await().atMost(PATIENCE).until(() -> !cluster.server(leader).isRunning());
-      assertThat(cluster.server(leader).awaitTermination().exitCode()).isEqualTo(72);
-      assertThat(cluster.client(wiped).put("quorum", "of the other two")).isPositive();
-      assertThat(
-              DirectoryExamination.of(cluster.dataDir(leader).toString(), Optional.empty())
-                  .findings())
-          .anyMatch(finding -> finding.problem().contains(".sst"));
-      await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> cluster.start(leader));
-
-      awaitRejoin(cluster, leader);
-      long revision = cluster.client(leader).put("k", "repaired");
-      for (int member = 0; member < 3; member++) {
-        assertThat(cluster.client(member).get("k")).isEqualTo("repaired");
-        assertThat(cluster.client(member).hash(revision).getHash())
-            .isEqualTo(cluster.client(leader).hash(revision).getHash());
-      }
-      assertThat(cluster.dataDir(wiped).resolve("member.lost")).doesNotExist();
-      String kept =
-          "keelson_disk_corrupt_copies{directory=\"%s\",state=\"kept\"}"
-              .formatted(cluster.dataDir(leader));
-      assertThat(Scrape.of(cluster.clientPort(leader)).value(kept)).isOne();
+      StoreDamage.awaitRepair(cluster, leader, wiped);
     }
   }
 
   @Test
   void memberKeepsVotingWhenACompactionReadsACorruptBlock() throws Exception {
     try (var cluster = newCluster("--quota-backend-bytes=2000000")) {
-      startWithFastRepairChecks(cluster, 0, 1, 2);
-      int leader = cluster.awaitLeader();
+      int leader = startWithoutOffers(cluster);
       int corrupt = corruptLastFollower(cluster, leader);
-
       assertVotesAfter(() -> assertCompactionFails(cluster, corrupt), cluster, corrupt, leader);
-
       // Only the corrupt member exceeds the quota, which must not raise the cluster's alarm.
       for (int i = 0; i < 25; i++) {
         cluster.client(leader).compact(cluster.client(corrupt).put("k", "v".repeat(100_000)));
       }
-
       cluster.stop(corrupt);
-      startWithFastRepairChecks(cluster, corrupt); // resumes the compaction
+      cluster.start(corrupt); // resumes the compaction
       assertVotesAfter(() -> assertCompactionFails(cluster, corrupt), cluster, corrupt, leader);
-    }
-  }
 
-  @Test
-  void corruptMemberRefusesMaintenanceAndKeepsVoting() throws Exception {
-    try (var cluster = newCluster()) {
-      startWithFastRepairChecks(cluster, 0, 1, 2);
-      int leader = cluster.awaitLeader();
-      int corrupt = corruptLastFollower(cluster, leader);
-
-      assertVotesAfter(() -> assertMaintenanceFails(cluster, corrupt), cluster, corrupt, leader);
+      assertRepair(cluster, corrupt, leader);
+      cluster.client(corrupt).compact(cluster.client(corrupt).put("k", "v"));
     }
   }
 
   @Test
   @Tag("DK-policy")
-  void memberKeepsVotingWhenAWatchReadsACorruptBlock() throws Exception {
+  void memberKeepsVotingWhicheverCallReadsACorruptBlock() throws Exception {
     try (var cluster = newCluster()) {
-      startWithFastRepairChecks(cluster, 0, 1, 2);
-      int leader = cluster.awaitLeader();
+      int leader = startWithoutOffers(cluster);
       int corrupt = corruptLastFollower(cluster, leader);
-
       assertVotesAfter(() -> assertWatchFails(cluster, corrupt), cluster, corrupt, leader);
+      assertVotesAfter(() -> assertMaintenanceFails(cluster, corrupt), cluster, corrupt, leader);
+      assertRepair(cluster, corrupt, leader);
     }
+  }
+
+  private void assertRepair(TestCluster cluster, int corrupt, int leader) {
+    withheld.set(false);
+    StoreDamage.awaitRepair(cluster, corrupt, leader);
+    await().atMost(PATIENCE).until(() -> Files.notExists(cluster.home(corrupt).resolve("CORRUPT")));
   }
 
   private static void assertWatchFails(TestCluster cluster, int member) {
@@ -169,9 +119,9 @@ class CorruptMemberScenarioTest {
   /** Stops one follower, and returns the other, whose vote the leader then needs. */
   private static int corruptLastFollower(TestCluster cluster, int leader) {
     int corrupt = (leader + 1) % 3;
-    fill(cluster, leader);
+    StoreDamage.fill(cluster, leader);
     cluster.stop(3 - leader - corrupt);
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> corruptValues(cluster.home(corrupt)));
+    StoreDamage.corruptValues(cluster.home(corrupt), 50_000);
     return corrupt;
   }
 
@@ -181,46 +131,21 @@ class CorruptMemberScenarioTest {
         .hasMessageContaining("physical compaction failed");
   }
 
-  private void assertVotesAfter(Runnable failure, TestCluster cluster, int corrupt, int leader) {
-    for (int i = 0; i < 3; i++) {
-      failure.run();
-    }
-    // Long enough for a member that wrongly sees a healthy majority to stop.
-    int enough = repairChecks.get() + 2 * RepairDecision.STABLE_SURVEYS;
-    await()
-        .atMost(PATIENCE)
-        .failFast("the corrupt member has stopped", () -> !cluster.server(corrupt).isRunning())
-        .until(() -> repairChecks.get() >= enough);
-
-    assertThat(cluster.home(corrupt).resolve("CORRUPT")).exists();
+  private static void assertVotesAfter(
+      Runnable failure, TestCluster cluster, int corrupt, int leader) {
+    failure.run();
+    StoreDamage.awaitCorrupt(cluster, corrupt);
+    failure.run();
     assertThat(cluster.client(leader).put("quorum", "with the corrupt member")).isPositive();
   }
 
-  private void startWithFastRepairChecks(TestCluster cluster, int... members)
-      throws StartException {
-    for (int member : members) {
+  /** Returns the leader. */
+  private int startWithoutOffers(TestCluster cluster) throws StartException {
+    for (int member = 0; member < 3; member++) {
       var own = Machine.own(cluster.config(member));
-      var workers =
-          own.workers()
-              .wrapping(
-                  (name, round) -> name.equals(CorruptionWatch.WORKER) ? countFast(round) : round);
-      cluster.start(
-          member,
-          new Machine(own.tuning(), workers, own.disk(), own.engines(), own.space(), own.peers()));
+      cluster.start(member, StoreDamage.withholdingItsStore(own, withheld::get));
     }
-  }
-
-  private Round countFast(Round check) {
-    return new ReportingRound(check::failed) {
-      @Override
-      public long run() {
-        if (check.run() == WHEN_WOKEN) {
-          return WHEN_WOKEN;
-        }
-        repairChecks.incrementAndGet();
-        return Duration.ofMillis(5).toNanos();
-      }
-    };
+    return cluster.awaitLeader();
   }
 
   @Test
@@ -238,10 +163,7 @@ class CorruptMemberScenarioTest {
   }
 
   private TestCluster newCluster(String... moreFlags) {
-    var flags =
-        Stream.of("--snapshot-count=50", "--snapshot-catchup-entries=1", "--election-timeout=6000");
-    return new TestCluster(
-        directory, 3, Stream.concat(flags, Stream.of(moreFlags)).toArray(String[]::new));
+    return StoreDamage.cluster(directory, 3, moreFlags);
   }
 
   /** Returns the follower, after checking its blocks. */
@@ -249,10 +171,10 @@ class CorruptMemberScenarioTest {
       TestCluster cluster, int leader, UnaryOperator<Machine> bug)
       throws IOException, StartException {
     int wiped = (leader + 1) % 3;
-    fill(cluster, leader);
+    StoreDamage.fill(cluster, leader);
     cluster.stop(wiped);
     cluster.wipe(wiped);
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> corruptValues(cluster.home(leader)));
+    StoreDamage.corruptValues(cluster.home(leader), 50_000);
     cluster.start(wiped, bug.apply(Machine.own(cluster.config(wiped))));
     awaitRejoin(cluster, wiped);
     var machine = Machine.own(cluster.config(wiped));
@@ -272,31 +194,5 @@ class CorruptMemberScenarioTest {
     await()
         .atMost(PATIENCE)
         .until(() -> !Files.exists(cluster.home(member).resolve("MEMBER.returns")));
-  }
-
-  private static void fill(TestCluster cluster, int member) {
-    var random = new Random(1);
-    for (int i = 0; i < KEYS; i++) {
-      var value = new byte[4_000];
-      random.nextBytes(value);
-      cluster.client(member).put("key-" + i, Base64.getEncoder().encodeToString(value));
-    }
-  }
-
-  /** Returns false until the store has flushed the values. */
-  private static boolean corruptValues(Path home) throws IOException {
-    try (var files = Files.walk(home.resolve("state"))) {
-      var table =
-          files
-              .filter(file -> file.toString().endsWith(".sst") && file.toFile().length() > 100_000)
-              .findFirst();
-      if (table.isPresent()) {
-        try (var file = new RandomAccessFile(table.get().toFile(), "rw")) {
-          file.seek(50_000);
-          file.writeLong(0);
-        }
-      }
-      return table.isPresent();
-    }
   }
 }

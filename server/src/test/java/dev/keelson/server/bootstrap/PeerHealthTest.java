@@ -7,7 +7,6 @@ import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.ServerIdentity;
-import dev.keelson.server.health.RepairDecision;
 import dev.keelson.server.replication.transport.MemberQuery;
 import java.util.HashMap;
 import java.util.List;
@@ -26,18 +25,36 @@ class PeerHealthTest {
       new MemberTable(7, LongStream.rangeClosed(1, 5).mapToObj(PeerHealthTest::member).toList());
 
   @Test
-  void repairNeedsAMajorityThatKnowsOfNoCorruption() {
+  void rejoinNeedsAMajorityThatKnowsOfNoCorruption() {
     respond(2, 2, Optional.empty());
     respond(3, 3, Optional.empty());
     respond(4, 4, Optional.of(NotReadyReason.Code.CORRUPT.with("/data")));
-    assertThat(obstacle()).contains("a repair requires 3 other healthy voters, but found 2");
+    assertThat(obstacle()).contains("a rejoin requires 3 other healthy voters, but found 2");
 
     respond(5, 5, Optional.empty());
     assertThat(obstacle()).isEmpty();
   }
 
   @Test
-  void repairWaitsForAnotherMembersRejoin() {
+  void storeComesOnlyFromAPeerThatKnowsThisDiskAndReachesTheWal() {
+    offer(2, table, 10);
+    offer(3, table, 30);
+    offer(4, table.with(member(1).withIncarnation(99)), 40);
+    offer(5, table, 9);
+
+    assertThat(new PeerHealth(responses).sources(new ServerIdentity(7, 1, 1), 10))
+        .extracting(PeerHealth.Source::id)
+        .containsExactly(3L, 2L);
+  }
+
+  private void offer(long peer, MemberTable known, long index) {
+    responses.put(
+        member(peer).peerUrls().getFirst(),
+        new MemberQuery.Answer(peer, known, Optional.empty(), Optional.empty(), 0, index));
+  }
+
+  @Test
+  void rejoinWaitsForAnotherMembersRejoin() {
     LongStream.of(2, 3, 4).forEach(id -> respond(id, id, Optional.empty()));
     respond(5, Lineage.next(5, true, -1), Optional.empty());
 
@@ -104,11 +121,12 @@ class PeerHealthTest {
   private void respond(long member, long processId, MemberTable known, long termLeader) {
     responses.put(
         member(member).peerUrls().getFirst(),
-        new MemberQuery.Answer(processId, known, Optional.empty(), Optional.empty(), termLeader));
+        new MemberQuery.Answer(
+            processId, known, Optional.empty(), Optional.empty(), termLeader, 0));
   }
 
   private Optional<String> obstacle() {
-    return RepairDecision.obstacle(new PeerHealth(responses).survey(1, table, 1));
+    return new PeerHealth(responses).obstacleToRejoin(table, 1);
   }
 
   private void respond(long member, long processId, Optional<NotReadyReason> reason) {

@@ -21,7 +21,7 @@ class RepairPlannerTest {
   @TempDir private Path root;
 
   @Test
-  void fourthRepairWaitsForTheOperator() throws IOException, StartException {
+  void fourthRejoinWaitsForTheOperator() throws IOException, StartException {
     var disk = start.createDisk(root, 1);
     for (String name : List.of("member.lost", "member.lost.2", "member.lost.3")) {
       assertThat(start.decide(disk, root)).isInstanceOf(StartupPlan.Repair.class);
@@ -31,7 +31,7 @@ class RepairPlannerTest {
     }
 
     assertThat(start.outcome(disk, root, () -> {}))
-        .contains("exits with 72", "limit of 3 automatic repairs");
+        .contains("exits with 72", "limit of 3 corrupt copies");
   }
 
   @ParameterizedTest
@@ -57,6 +57,6 @@ class RepairPlannerTest {
     disk.limitTo(100 << 20);
 
     assertThat(start.outcome(disk, root, () -> {}))
-        .contains("exits with 72", "bytes of disk space");
+        .contains("exits with 72", "MiB of free disk space");
   }
 }

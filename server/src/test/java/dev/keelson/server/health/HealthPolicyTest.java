@@ -6,8 +6,6 @@ import dev.keelson.api.peer.Ping;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.raft.Role;
 import dev.keelson.raft.membership.Configuration;
-import dev.keelson.server.cluster.Member;
-import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.NotReadyReason;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -17,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,7 +128,7 @@ class HealthPolicyTest {
     }
 
     private boolean hasLeft(long id) {
-      return decisionOf(id).space().isSuspended() || decisionOf(id).repair().mayStart();
+      return decisionOf(id).space().isSuspended();
     }
 
     void run() {
@@ -211,29 +208,7 @@ class HealthPolicyTest {
               false,
               true);
       long latency = is(id, Kind.SLOW_DISK) ? 200_000 : 1_000;
-      return new Facts(conditions, progress, latency, 0, false, false, survey(id));
-    }
-
-    /** Every reachable peer claims to be ready, so that the pings must show its faults. */
-    private Optional<Survey> survey(long id) {
-      if (!is(id, Kind.CORRUPT)) {
-        return Optional.empty();
-      }
-      var members =
-          ids.stream()
-              .map(one -> new Member(one, "m" + one, List.of("http://m" + one), List.of(), false));
-      var corrupt =
-          ids.stream()
-              .filter(one -> one != id && linked(id, one))
-              .collect(Collectors.partitioningBy(one -> is(one, Kind.CORRUPT), Collectors.toSet()));
-      var table = new MemberTable(7, members.toList());
-      return Optional.of(
-          new Survey(
-              1,
-              table,
-              corrupt.getOrDefault(false, Set.of()),
-              corrupt.getOrDefault(true, Set.of()),
-              Set.of()));
+      return new Facts(conditions, progress, latency, 0, false, false);
     }
 
     void checkDepartures() {
@@ -280,16 +255,14 @@ class HealthPolicyTest {
                                     || (one.member == id && one.kind.compareTo(Kind.JOINING) < 0));
             boolean isBehind = decision.progress().lag() > 0;
             assertThat(decision.isShedding() && !isBehind).as(why).isFalse();
-            assertThat(hasLeft(id) && !is(id, Kind.LOW_DISK) && !is(id, Kind.CORRUPT))
-                .as(why)
-                .isFalse();
+            assertThat(hasLeft(id) && !is(id, Kind.LOW_DISK)).as(why).isFalse();
             assertThat(decision.space().refusesWrites())
                 .as(why)
                 .isEqualTo(
                     is(id, Kind.LOW_DISK)
                         && !isMajority(one -> !is(one, Kind.LOW_DISK) || !linked(id, one)));
             if (othersAreWell && id != LEADER) {
-              assertThat(decision.repair().mayStart()).as(why).isEqualTo(is(id, Kind.CORRUPT));
+
               assertThat(decision.notReady().map(NotReadyReason::code))
                   .as(why)
                   .isEqualTo(expectedCode(id));

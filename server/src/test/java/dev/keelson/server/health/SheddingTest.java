@@ -329,7 +329,7 @@ class SheddingTest {
     keepUp(50);
     assertThat(orders).hasSize(1);
 
-    health.corruptionFound();
+    health.setCorrupt(true);
     keepUp(1);
 
     assertThat(orders).hasSize(2);

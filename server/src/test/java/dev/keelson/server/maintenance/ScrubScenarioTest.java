@@ -1,11 +1,8 @@
 package dev.keelson.server.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.keelson.server.KeelsonServer;
-import dev.keelson.server.MemberStop;
 import dev.keelson.server.Scrape;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestClient;
@@ -22,20 +19,19 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Damage under a running member is found before it is needed, and ends that member alone. */
+/** Damage under a running member is found before it is needed, and is repaired in place. */
 @Tag("DK-scrub")
 @Timeout(300)
 @Tag("full")
 class ScrubScenarioTest {
-  private static final int VICTIM = 1;
-  private static final int DAMAGED = 72;
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String[] OFTEN = {"--scrub-interval=1s", "--scrub-rate-bytes=1GiB"};
 
   @TempDir private Path directory;
@@ -58,80 +54,74 @@ class ScrubScenarioTest {
     }
   }
 
-  @Test
-  void aMemberWhoseLogIsDamagedStopsAndItsNextStartNamesThePlace() throws Exception {
-    try (var cluster = new TestCluster(directory, 3, OFTEN).startAll()) {
-      fill(cluster, 3);
-
-      var stop = stopOf(cluster.server(VICTIM));
-      Path segment = first(cluster.home(VICTIM).resolve("wal"), ".wal");
-
+  @ParameterizedTest(name = "{0} members")
+  @ValueSource(ints = {1, 3})
+  @Tag("DK-repair")
+  @Tag("safety")
+  void corruptWalRecordIsDroppedWhileTheMemberServes(int members) throws Exception {
+    try (var cluster = new TestCluster(directory, members, OFTEN).startAll()) {
+      fill(cluster, members);
+      Path segment = first(cluster.home(0).resolve("wal"), ".wal");
       flip(segment, 1_000);
 
-      assertThat(stop.get(3, TimeUnit.MINUTES).exitCode()).isEqualTo(DAMAGED);
-      othersServe(cluster);
-      cluster.stop(VICTIM);
-      assertThatThrownBy(() -> cluster.start(VICTIM, "--rejoin=false"))
-          .isInstanceOfSatisfying(
-              StartException.class, refused -> assertThat(refused.exitCode()).isEqualTo(DAMAGED))
-          .hasMessageContaining(segment.getFileName().toString())
-          .hasMessageContaining("offset");
+      await().atMost(PATIENCE).until(() -> Files.notExists(segment));
+      assertThat(repairs(cluster, "wal")).isOne();
+      assertServesAcrossARestart(cluster);
     }
   }
 
   @Test
-  void aMemberWhoseStoreIsDamagedStopsAndDoesNotStartOnItAgain() throws Exception {
+  @Tag("DK-repair")
+  @Tag("safety")
+  void corruptWalRecordIsDroppedDuringAStart() throws Exception {
+    try (var cluster = new TestCluster(directory, 1).startAll()) {
+      fill(cluster, 1);
+      cluster.stop(0);
+      flip(first(cluster.home(0).resolve("wal"), ".wal"), 1_000);
+      cluster.start(0);
+
+      assertThat(repairs(cluster, "wal")).isOne();
+      assertServesAcrossARestart(cluster);
+    }
+  }
+
+  @Test
+  void corruptTableIsFoundAndReplaced() throws Exception {
     try (var cluster = new TestCluster(directory, 3, OFTEN).startAll()) {
       fill(cluster, 3);
-      cluster.stop(VICTIM);
-      cluster.start(VICTIM);
-      var stop = stopOf(cluster.server(VICTIM));
-
+      cluster.stop(0);
+      cluster.start(0);
       // RocksDB rewrites the table soon after a start, so its successor may need the damage too.
       var damaged = new HashSet<String>();
       await()
-          .atMost(Duration.ofMinutes(3))
+          .atMost(PATIENCE)
           .ignoreExceptions()
           .until(
               () -> {
-                Path table = largestTableOfValues(cluster.home(VICTIM).resolve("state"));
+                if (repairs(cluster, "store") == 1) {
+                  return true;
+                }
+                Path table = largestTableOfValues(cluster.home(0).resolve("state/store-1"));
                 if (damaged.add(table.getFileName().toString())) {
                   flip(table, 100);
                 }
-                return stop.isDone();
+                return false;
               });
-
-      assertThat(stop.get().exitCode()).isEqualTo(DAMAGED);
-      othersServe(cluster);
-      cluster.stop(VICTIM);
-      assertThatThrownBy(() -> cluster.start(VICTIM, "--rejoin=false"))
-          .isInstanceOfSatisfying(
-              StartException.class, refused -> assertThat(refused.exitCode()).isEqualTo(DAMAGED))
-          .satisfies(refused -> assertThat(damaged).anyMatch(refused.toString()::contains))
-          .hasMessageContaining("move the data directory aside and replace the member");
+      assertServesAcrossARestart(cluster);
     }
   }
 
-  /** Whoever comes upon it first: here a client that reads. */
-  @Test
-  void damageThatIsReadBeforeItIsLookedForStopsTheMemberToo() throws Exception {
-    try (var cluster = new TestCluster(directory, 3).startAll()) {
-      fill(cluster, 3);
-      cluster.stop(VICTIM);
-      Path table = largestTableOfValues(cluster.home(VICTIM).resolve("state"));
-      flip(table, 100); // before any reader can cache the block
-      cluster.start(VICTIM);
-      var stop = stopOf(cluster.server(VICTIM));
+  private static double repairs(TestCluster cluster, String part) {
+    return Scrape.of(cluster.clientPort(0))
+        .value("keelson_disk_repairs_total{part=\"%s\"}".formatted(part));
+  }
 
-      assertThatThrownBy(() -> readAll(cluster.client(VICTIM))).isNotNull();
-
-      assertThat(stop.get(3, TimeUnit.MINUTES).exitCode()).isEqualTo(DAMAGED);
-      cluster.stop(VICTIM);
-      assertThatThrownBy(() -> cluster.start(VICTIM, "--rejoin=false"))
-          .isInstanceOfSatisfying(
-              StartException.class, refused -> assertThat(refused.exitCode()).isEqualTo(DAMAGED))
-          .hasMessageContaining("move the data directory aside and replace the member");
-    }
+  private static void assertServesAcrossARestart(TestCluster cluster) throws StartException {
+    readAll(cluster.client(0));
+    cluster.stop(0);
+    cluster.start(0, "--rejoin=false");
+    await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> readAll(cluster.client(0)));
+    assertThat(repairs(cluster, "wal") + repairs(cluster, "store")).isZero();
   }
 
   private static void fill(TestCluster cluster, int members) {
@@ -147,23 +137,6 @@ class ScrubScenarioTest {
     for (int i = 0; i < 100; i++) {
       assertThat(client.get("key-" + i)).isNotEmpty();
     }
-  }
-
-  private static void othersServe(TestCluster cluster) {
-    await().ignoreExceptions().until(() -> cluster.client(0).put("after", "1") > 0);
-    assertThat(cluster.client(2).get("after")).isEqualTo("1");
-  }
-
-  private static CompletableFuture<MemberStop> stopOf(KeelsonServer member) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return member.awaitTermination();
-          } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-          }
-        },
-        Thread::startVirtualThread);
   }
 
   private static Path first(Path within, String suffix) throws IOException {

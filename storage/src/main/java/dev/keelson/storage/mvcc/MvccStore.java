@@ -36,6 +36,7 @@ public final class MvccStore implements AutoCloseable {
 
   private final Runnable spill = this::spill;
   private final KvEngine engine;
+  private final MvccConfig config;
   private final LatestCache cache;
   private final PendingBatch batch;
   private final Compactor compactor;
@@ -48,9 +49,11 @@ public final class MvccStore implements AutoCloseable {
   private volatile PublishedState published;
   private volatile LogPosition applied;
   private volatile boolean unfinished;
+  private volatile boolean ownsEngine = true;
 
   private MvccStore(KvEngine engine, MvccConfig config, StoreState state) {
     this.engine = engine;
+    this.config = config;
     this.cache = new LatestCache(config.cacheBytes(), config.offHeapCache(), state.revision());
     var creations = new CreationLog(state.revision(), config.creationLogBytes());
     this.counts = new KeyCounts(creations, config.spanKeys());
@@ -77,6 +80,17 @@ public final class MvccStore implements AutoCloseable {
     var store = new MvccStore(engine, config, state);
     store.unfinished = interrupted && engine.isReadOnly();
     return store;
+  }
+
+  /**
+   * Continues from the last committed batch, without the open one, in a store that takes over the
+   * engine. This store stays readable until it is closed. Apply thread only, once the compactor has
+   * stopped.
+   */
+  public MvccStore reopen() {
+    var next = open(engine, config);
+    ownsEngine = false;
+    return next;
   }
 
   private static StoreState stateOf(EngineReader engine, byte[] encoded) {
@@ -384,7 +398,13 @@ public final class MvccStore implements AutoCloseable {
    * Begins to verify the content hash by reading all data. The caller runs the steps and closes it.
    */
   public ContentAudit auditContent() {
-    return new ContentAudit(openView());
+    var view = openView();
+    try {
+      return new ContentAudit(view);
+    } catch (EngineException e) {
+      view.close();
+      throw e;
+    }
   }
 
   /** The files that hold the durable data at this moment. */
@@ -505,6 +525,8 @@ public final class MvccStore implements AutoCloseable {
   public void close() {
     cache.disable();
     published.release();
-    engine.close();
+    if (ownsEngine) {
+      engine.close();
+    }
   }
 }

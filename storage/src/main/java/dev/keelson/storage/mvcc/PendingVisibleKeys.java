@@ -12,6 +12,7 @@ final class PendingVisibleKeys implements VisibleKeys {
   private final long revision;
   private final List<Map.Entry<Bytes, List<Version>>> changes;
   private int nextChange;
+  private boolean hasStarted;
   private boolean storedLeft;
   private Bytes key = Bytes.EMPTY;
   private VersionHead head = VersionHead.NONE;
@@ -24,11 +25,14 @@ final class PendingVisibleKeys implements VisibleKeys {
     this.batch = batch;
     this.revision = revision;
     this.changes = List.copyOf(batch.changed(ScanBounds.latest(range)).entrySet());
-    this.storedLeft = stored.next();
   }
 
   @Override
   public boolean next() {
+    if (!hasStarted) { // not in the constructor, where a failed read would leak the iterator
+      hasStarted = true;
+      storedLeft = stored.next();
+    }
     while (nextChange < changes.size()) {
       var change = changes.get(nextChange);
       int order = storedLeft ? stored.key().compareTo(change.getKey()) : 1;

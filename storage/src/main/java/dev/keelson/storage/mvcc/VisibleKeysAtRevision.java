@@ -15,6 +15,7 @@ final class VisibleKeysAtRevision implements VisibleKeys {
   private final CachedValues values;
   private final EngineIterator entries;
   private final long revision;
+  private boolean hasStarted;
   private boolean onEntry;
 
   /** The key of the entry that the iterator is on: each look costs a call of the engine. */
@@ -29,7 +30,6 @@ final class VisibleKeysAtRevision implements VisibleKeys {
     var bounds = ScanBounds.history(range);
     this.entries =
         values.engine().iterate(Family.HISTORY, bounds.from().toArray(), bounds.to().toArray());
-    isOn(entries.next());
   }
 
   private void isOn(boolean found) {
@@ -41,6 +41,10 @@ final class VisibleKeysAtRevision implements VisibleKeys {
 
   @Override
   public boolean next() {
+    if (!hasStarted) { // not in the constructor, where a failed read would leak the iterator
+      hasStarted = true;
+      isOn(entries.next());
+    }
     while (onEntry) {
       entry = current;
       if (KeyCodec.historyMain(entry) > revision) {

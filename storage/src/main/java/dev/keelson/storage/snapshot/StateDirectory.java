@@ -27,10 +27,11 @@ public final class StateDirectory {
   private static final String STORE = "store-";
   private static final String INCOMING = "incoming";
   private static final String CHECKPOINT = "checkpoint-";
+  private static final String DIVERGED = "diverged";
 
   private final Disk disk;
   private final Path root;
-  private long live;
+  private volatile long live;
   private long checkpoints;
 
   private StateDirectory(Disk disk, Path root, long live) {
@@ -60,6 +61,28 @@ public final class StateDirectory {
     }
     state.deleteLeftovers();
     return state;
+  }
+
+  /** Opens a directory whose store is unusable, only to install another one. */
+  public static StateDirectory openForRepair(Disk disk, Path root) throws IOException {
+    DataDirectoryLock.createDurably(disk, root);
+    long newest =
+        disk.list(root).stream()
+            .filter(name -> name.matches(STORE + "[0-9]{1,18}"))
+            .mapToLong(name -> Long.parseLong(name.substring(STORE.length())))
+            .max()
+            .orElse(0);
+    return new StateDirectory(disk, root, newest);
+  }
+
+  /** Renames the live store so that no installation deletes it, and returns its new path. */
+  public Path keepAsDiverged() throws IOException {
+    Path kept = root.resolve(DIVERGED);
+    if (disk.exists(live())) {
+      disk.deleteTree(kept);
+      disk.rename(live(), kept);
+    }
+    return kept;
   }
 
   /**
@@ -133,7 +156,7 @@ public final class StateDirectory {
   }
 
   /** Forgets a snapshot that was received, in part or whole. */
-  void deleteIncoming() throws IOException {
+  public void deleteIncoming() throws IOException {
     disk.deleteTree(root.resolve(INCOMING));
     SnapshotFiles.deleteFile(disk, root.resolve(INCOMING + SnapshotReceiver.MANIFEST));
   }
@@ -166,6 +189,11 @@ public final class StateDirectory {
     }
   }
 
+  /** The received files are about to change, so no transfer may continue with them. */
+  public void detachIncoming() throws IOException {
+    SnapshotFiles.deleteFile(disk, root.resolve(INCOMING + SnapshotReceiver.MANIFEST));
+  }
+
   /** A directory for the next {@link Checkpoint}, which makes it. */
   public Path newCheckpoint() {
     checkpoints++;
@@ -173,7 +201,7 @@ public final class StateDirectory {
   }
 
   /** Puts a received snapshot in the place of the live store; see {@link SnapshotInstaller}. */
-  void switchTo(ReceivedSnapshot snapshot) throws IOException {
+  public void switchTo(ReceivedSnapshot snapshot) throws IOException {
     long next = live + 1;
     Path store = root.resolve(STORE + next);
     disk.deleteTree(store);

@@ -88,9 +88,15 @@ public final class Wal implements LogReader, AutoCloseable {
     acceptReset(base, newHardState);
   }
 
-  /** As {@link #reset}, with the present term and vote. The position must be committed. */
+  /**
+   * As {@link #reset}, with the present term and vote, or the position's term if that is later. The
+   * position must be committed.
+   */
   public void resetTo(LogPosition base) throws IOException {
-    reset(base, new HardState(hardState.term(), hardState.votedFor(), base.index()));
+    long term = Math.max(hardState.term(), base.term());
+    reset(
+        base,
+        new HardState(term, term == hardState.term() ? hardState.votedFor() : 0, base.index()));
   }
 
   /** Releases the log up to this index; deletes segments that lie wholly below. */

@@ -511,8 +511,7 @@ class ArchitectureTest {
             .as("one function classifies storage errors"),
         noClasses()
             .that()
-            .haveNameMatching(
-                ".*server.health.(HealthPolicy|Shedding|Space|Leadership|RepairDecision|Peers)")
+            .haveNameMatching(".*server.health.(HealthPolicy|Shedding|Space|Leadership|Peers)")
             .should()
             .dependOnClassesThat()
             .haveNameMatching(

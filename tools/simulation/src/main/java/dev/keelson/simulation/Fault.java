@@ -105,7 +105,9 @@ record Fault(long atNanos, Kind kind, Victim victim, int choice, long durationNa
     /** A cluster of one member grows to three; then its founder loses its disk. */
     GROW,
     /** The victim's free disk space is slightly below its reserve, for three times the duration. */
-    NEARLY_FULL_DISK;
+    NEARLY_FULL_DISK,
+    /** The victim's store has a corrupt block or read errors, or cannot be opened any more. */
+    BAD_STORE;
 
     /** Drawn before all other kinds; the order keeps the draws of older seeds. */
     static final List<Kind> FIRST = List.copyOf(EnumSet.range(POWER_LOSS, TRANSFER));

@@ -1,6 +1,5 @@
 package dev.keelson.simulation;
 
-import dev.keelson.storage.mvcc.engine.EngineException;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -57,11 +56,7 @@ record LastingFault(Kind kind, int victim, List<Integer> peers) {
       case HUNG_STORE -> stall(member, APPLY);
       case SLOW_DISK -> member.life().ifPresent(life -> life.pace().delaySyncs(SLOW_SYNC_NANOS));
       case LOW_DISK -> world.lowDisks().nearlyFill(member, FOREVER);
-      case CORRUPT -> {
-        member.troubleDisk(world.planted().disk());
-        var cause = EngineException.damaged("block checksum mismatch");
-        member.life().ifPresent(life -> life.plan(0, () -> life.readFailed(cause)));
-      }
+      case CORRUPT -> world.badStores().corrupt(member);
       case LOST_LINKS, LOST_INBOUND_LINKS -> {
         for (int peer : peers) {
           if (peer != victim) {

@@ -68,7 +68,7 @@ final class LeaseDeadline {
     // The member that took the request may have been paused: time counts from when the lease
     // exists.
     long freshBefore = freshEpoch;
-    core.store().current().forEachLease(this::notice);
+    world.monitor().unnoticed(() -> core.store().current().forEachLease(this::notice));
     long renewedBefore = renewed;
     renewed = core.leases().stats().renewed();
     boolean lateRenewal =

@@ -101,7 +101,7 @@ final class Liveness {
                     .noneMatch(other -> other != leader && quorums.canElect(other, _ -> true)));
   }
 
-  /** I38: a member suspends replication, or stops for its repair. */
+  /** I38: a member suspends replication. */
   void leaves(MemberLife life, String how) {
     if (now() < endsAt && now() - faultAt > DETECTION_NANOS && !quorums.canCommitWithout(life)) {
       throw new SimulationFailure(

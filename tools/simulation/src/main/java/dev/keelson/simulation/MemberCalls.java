@@ -12,6 +12,7 @@ import dev.keelson.server.api.call.ServiceBinder;
 import dev.keelson.server.api.call.SlowCalls;
 import dev.keelson.server.api.call.StreamingLimits;
 import dev.keelson.server.api.service.ServiceDependencies;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.concurrent.Executor;
 
@@ -36,7 +37,7 @@ final class MemberCalls {
             new CallGate(member.replica()::status, member.identity().clusterId()),
             budget,
             readPool(task -> life.plan(life.pace().beforeCall(), task), SMALL_QUEUE),
-            MemberCalls::failRun,
+            this::failed,
             new SlowCalls(member.clock(), Long.MAX_VALUE),
             new OpenStreams(
                 member.replica()::status,
@@ -61,7 +62,11 @@ final class MemberCalls {
         new StreamingLimits(128 << 10, 32 << 10, Integer.MAX_VALUE, 1_000));
   }
 
-  private static void failRun(String method, Throwable cause) {
+  private void failed(String method, Throwable cause) {
+    if (StorageError.of(cause).isBadFile() && world.badStores().mayWait(life.member())) {
+      life.readFailed(cause);
+      return;
+    }
     throw cause instanceof RuntimeException unchecked
         ? unchecked
         : new IllegalStateException(method, cause);

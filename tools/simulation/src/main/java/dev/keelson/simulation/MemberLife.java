@@ -6,6 +6,7 @@ import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.WatchGrpc;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.machine.testing.SimulatedCrash;
+import dev.keelson.machine.work.Worker;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.MemberRuntime;
 import dev.keelson.server.MemberStop;
@@ -14,7 +15,6 @@ import dev.keelson.server.api.call.StreamHandler;
 import dev.keelson.server.api.http.HealthMeasures;
 import dev.keelson.server.api.service.ClientServices;
 import dev.keelson.server.api.service.Monitoring;
-import dev.keelson.server.bootstrap.CorruptionWatch;
 import dev.keelson.server.bootstrap.PeerDataWatch;
 import dev.keelson.server.maintenance.space.SpaceReclaimer;
 import dev.keelson.server.maintenance.usage.SpaceScan;
@@ -44,6 +44,7 @@ public final class MemberLife {
   private final Pace pace;
   private final List<Runnable> atEnd = new ArrayList<>();
   private final Map<String, Long> stalledUntil = new HashMap<>();
+  private final Map<String, Worker> workers = new HashMap<>();
   private @Nullable MemberRuntime core;
   private @Nullable PeerListener router;
   private @Nullable ClientServices services;
@@ -166,6 +167,10 @@ public final class MemberLife {
     requireNonNull(failure).callFailed(cause);
   }
 
+  boolean hasBadBlock() {
+    return world.badStores().has(member);
+  }
+
   boolean isBegun() {
     return core != null;
   }
@@ -285,7 +290,7 @@ public final class MemberLife {
       if (world.settings().tasks().retentionNanos() > 0 && !isWiped()) {
         world.chronicle().mayCompact(core().store().current().compactRevision());
       }
-      world.quotas().look(this);
+      world.monitor().unnoticed(() -> world.quotas().look(this));
       world.monitor().look(this);
       world.upgrades().look(this);
       if (world.mishaps().areActive()) {
@@ -294,6 +299,17 @@ public final class MemberLife {
     } catch (UncheckedIOException e) {
       // The member finds damage in its log itself, with its next read.
       failed("keelson-replica", e);
+    }
+  }
+
+  void register(String name, Worker worker) {
+    workers.put(name, worker);
+  }
+
+  /** Runs a round of this worker within the current event, unless it is stalled. */
+  void runNow(String worker) {
+    if (stalledFor(worker) <= 0) {
+      var _ = requireNonNull(workers.get(worker)).awaitRound();
     }
   }
 
@@ -346,10 +362,7 @@ public final class MemberLife {
       return;
     }
     if (member.mayStopFor(worker, cause)) {
-      if (worker.equals(CorruptionWatch.WORKER)) {
-        world.count("members that stopped for a repair");
-        world.liveness().leaves(this, "stopped for its repair");
-      }
+
       stopping = true;
       // Its last round may have synced before it failed.
       world.monitor().torn(this);

@@ -260,12 +260,13 @@ final class Monitor {
     return looking;
   }
 
-  private void unnoticed(Runnable look) {
+  void unnoticed(Runnable look) {
+    boolean before = looking;
     looking = true;
     try {
       look.run();
     } finally {
-      looking = false;
+      looking = before;
     }
   }
 
@@ -446,7 +447,9 @@ final class Monitor {
   private void applies(MemberLife life, Seen seen, RaftStatus status) {
     var store = life.core().store().current();
     var applied = store.applied();
-    if (store != seen.store) {
+    if (store != seen.store && applied.index() == seen.applied) {
+      seen.store = store; // reopened, or replaced by a repair
+    } else if (store != seen.store) {
       // A snapshot has replaced the store; the node learns of it next.
       seen.store = store;
       seen.installed = applied.index();

@@ -76,6 +76,7 @@ final class Nemesis {
       case LIE -> lie(victim, fault);
       case WIPE -> wipe(victim, fault);
       case ROT -> disks.rot(victim, fault);
+      case BAD_STORE -> world.badStores().strike(victim, fault);
       case STRAY_WRITE -> disks.writeAstray(victim, fault);
       case BAD_READ -> disks.misread(victim, fault, ReadFaults.Verdict.FLIP);
       case READ_ERROR -> disks.misread(victim, fault, ReadFaults.Verdict.FAIL);

@@ -81,6 +81,6 @@ record Quorums(World world) {
   }
 
   static boolean applies(MemberLife life) {
-    return life.stalledFor(LastingFault.APPLY) <= 0;
+    return life.stalledFor(LastingFault.APPLY) <= 0 && !life.hasBadBlock();
   }
 }

@@ -109,7 +109,7 @@ final class Recovery {
       return false;
     }
     heal();
-    // Longer than a request can wait, and than a corrupt member stays before its repair.
+    // Longer than a request can wait.
     return world.runUntil(world.timeline().now() + REST_NANOS);
   }
 
@@ -183,7 +183,8 @@ final class Recovery {
     var lost = others.stream().filter(this::isOfNoMoreUse).toList();
     others.removeIf(member -> member.isRetired() || gone.contains(member) || lost.contains(member));
     int drawn = chance.between(1, Math.max(1, others.size()));
-    int wanted = has(Settings.Tasks.FAULT_PAIR) ? others.size() : drawn;
+    int wanted =
+        has(Settings.Tasks.FAULT_PAIR) || world.badStores().hasStruck() ? others.size() : drawn;
     while (!others.isEmpty()
         && (core.size() < wanted || !configurations.canDecide(this::isSureToVote))) {
       core.add(others.remove(chance.nextInt(others.size())));
@@ -226,6 +227,7 @@ final class Recovery {
         member.life().ifPresent(life -> life.plan(0, () -> life.router().onConnected(other.id())));
       }
     }
+    world.badStores().heal(core);
     world.log("healed: %s", core.stream().map(SimulatedMember::name).toList());
   }
 
@@ -250,6 +252,7 @@ final class Recovery {
   private boolean isWell() {
     return trial.isPassed()
         && world.mishaps().areOver()
+        && present().stream().allMatch(world.badStores()::isRepaired)
         && world.leader().isPresent()
         && areAtOneEntry()
         && world.clients().stream().allMatch(Client::isUpToDate);

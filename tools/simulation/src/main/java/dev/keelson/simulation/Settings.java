@@ -286,6 +286,10 @@ public record Settings(
     boolean hasTenants = !faults.containsKey(Fault.Kind.EXCHANGE) && chance.happens(0.05);
     var tasks = Tasks.draw(chance);
     drawLowDisks(chance, all, faults);
+    // Without a draw of its own, which would change all later draws.
+    if (faults.containsKey(Fault.Kind.GARBLE) || faults.containsKey(Fault.Kind.BRIDGE)) {
+      faults.put(Fault.Kind.BAD_STORE, 0.15);
+    }
     return new Settings(
         voters, sizes, speeds, faults, all.withTenants(hasTenants ? 2 : 0), tasks, horizonNanos);
   }

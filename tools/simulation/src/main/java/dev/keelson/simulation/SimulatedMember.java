@@ -22,6 +22,7 @@ import dev.keelson.server.datadir.StorageEnvironment;
 import dev.keelson.server.maintenance.space.DiskSpace;
 import dev.keelson.server.replication.transport.MemberQuery;
 import dev.keelson.server.replication.transport.PeerFilter;
+import dev.keelson.server.replication.transport.SnapshotFetch;
 import dev.keelson.server.state.watch.WatchLimits;
 import dev.keelson.storage.mvcc.engine.MemoryEngines;
 import java.io.IOException;
@@ -201,6 +202,7 @@ public final class SimulatedMember {
       return;
     }
     entered = true;
+    world.badStores().started(this);
     world.log("%s starts, life %d", name(), lives);
     if (liedAndLostPower || strayed) {
       // Any data may be lost, and nothing on the disk shows it.
@@ -279,7 +281,8 @@ public final class SimulatedMember {
   /** Whether the member may stop for this cause: its disk was faulty, and the exit code says so. */
   boolean mayStopFor(String worker, Throwable cause) {
     int code = new MemberStop.Failed(worker, cause).exitCode();
-    return (troubled || damaged) && (code == DISK_FAILED || code == DATA_DAMAGED);
+    return (troubled || damaged || world.badStores().mayWait(this))
+        && (code == DISK_FAILED || code == DATA_DAMAGED);
   }
 
   /** The member reports that its disk fails: it stops, and is restarted soon. */
@@ -298,6 +301,9 @@ public final class SimulatedMember {
     if (e instanceof RemovedException && world.monitor().configurations().isRemoved(id)) {
       world.count("starts refused after a removal");
       retire();
+    } else if (world.badStores().mayWait(this) && !damaged) {
+      world.count("starts that waited for a repair");
+      kill(25 * RESTART_NANOS);
     } else if (wiped) {
       world.count("starts refused on a wiped disk");
       retire();
@@ -382,7 +388,7 @@ public final class SimulatedMember {
         chance.split(),
         new SimulatedWorkers(starting),
         world.backups().mountOn(disk),
-        world.planted().engines(this, new MemoryEngines(disk)),
+        world.planted().engines(this, world.badStores().on(this, new MemoryEngines(disk))),
         space(),
         PeerFilter.OPEN);
   }
@@ -533,6 +539,11 @@ public final class SimulatedMember {
     @Override
     public Optional<MemberQuery.Answer> askHealth(String peerUrl, Duration timeout) {
       return world.askHealth(SimulatedMember.this, peerUrl);
+    }
+
+    @Override
+    public void fetch(SnapshotFetch fetch, long peer, String peerUrl) throws IOException {
+      world.badStores().fetch(fetch, world.lifeAt(SimulatedMember.this, peerUrl));
     }
 
     @Override

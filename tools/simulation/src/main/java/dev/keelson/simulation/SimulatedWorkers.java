@@ -21,7 +21,9 @@ final class SimulatedWorkers implements Workers {
 
   @Override
   public Worker worker(String name) {
-    return new Simulated(name);
+    var worker = new Simulated(name);
+    life.register(name, worker);
+    return worker;
   }
 
   private final class Simulated implements Worker {

@@ -517,6 +517,33 @@ public enum Template {
         scenario.at(time).strike(0, Kind.KILL, Victim.ANY, 0.3);
       }
     }
+  },
+
+  /** Stores become corrupt or are lost, while members and their repairs are interrupted. */
+  BAD_STORES {
+    @Override
+    void fill(Scenario scenario) {
+      scenario.voters(scenario.chance.oneOf(List.of(1, 2, 3, 3, 3, 5)));
+      scenario.leases(5);
+      if (scenario.chance.happens(0.5)) {
+        scenario.snapshots(20, 5);
+      }
+      scenario.every(
+          3,
+          moment -> {
+            moment.strike(0, Kind.BAD_STORE, Victim.JUST_ACCEPTED, 1.5);
+            if (moment.chance(0.3)) {
+              moment.strike(0, Kind.BAD_STORE, Victim.LEADER, 1.5);
+            }
+            if (moment.chance(0.3)) {
+              moment.disk(0, Kind.CRASH_AT, Victim.JUST_ACCEPTED, Operation.RENAME, Place.SWITCH);
+            }
+            if (moment.chance(0.4)) { // the member with the bad store may have the longest log
+              moment.strike(0, Kind.ISOLATE, Victim.MOST_BEHIND, 0.5);
+              moment.strike(0.4, Kind.KILL, Victim.LEADER, 2);
+            }
+          });
+    }
   };
 
   abstract void fill(Scenario scenario);

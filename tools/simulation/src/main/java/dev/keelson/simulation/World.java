@@ -50,6 +50,7 @@ public final class World {
   private final ReplacedDisks replacedDisks = new ReplacedDisks(this);
   private final LowDisks lowDisks;
   private final Upgrades upgrades;
+  private final BadStores badStores = new BadStores(this);
   private final Liveness liveness = new Liveness(this);
   private final QuotaRecount quotas = new QuotaRecount(this);
   private final Map<Long, SimulatedMember> byId = new TreeMap<>();
@@ -464,6 +465,17 @@ public final class World {
     return may;
   }
 
+  /** Keeps all other faults from losing data; false if one has done so. */
+  boolean reserveDataLoss() {
+    boolean may = !dataWasLost;
+    dataWasLost = true;
+    return may;
+  }
+
+  BadStores badStores() {
+    return badStores;
+  }
+
   private boolean isFirstToLose(SimulatedMember victim) {
     return !dataWasLost && settings.load().changeNanos() == 0 && victim.life().isPresent();
   }
@@ -525,7 +537,8 @@ public final class World {
                     life.core().peerIncarnations().membersAsMet(),
                     life.router().health(),
                     Optional.empty(),
-                    life.router().termLeader()));
+                    life.router().termLeader(),
+                    life.router().snapshotIndex()));
   }
 
   /** The same for one that wants to be a member again. */
@@ -539,7 +552,7 @@ public final class World {
             });
   }
 
-  private Optional<MemberLife> lifeAt(SimulatedMember asking, String url) {
+  Optional<MemberLife> lifeAt(SimulatedMember asking, String url) {
     return Stream.concat(members.stream(), mishaps.twins().stream())
         .filter(member -> member.url().equals(url) && !member.isPaused())
         .filter(member -> network.passes(asking.id(), member.id()))

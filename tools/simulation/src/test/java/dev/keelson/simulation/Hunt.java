@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.fail;
 import dev.keelson.raft.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongFunction;
 
 /**
@@ -17,6 +18,8 @@ record Hunt(LongFunction<Plan> plans, long first) {
   static final String MEMBER = "member";
 
   private static final int SEEDS = 400;
+  private static final Set<Fault.Kind> LATER_FAULTS =
+      Set.of(Fault.Kind.NEARLY_FULL_DISK, Fault.Kind.BAD_STORE);
 
   /** In the plans that seeds draw. */
   static Hunt from(long first) {
@@ -34,15 +37,14 @@ record Hunt(LongFunction<Plan> plans, long first) {
   }
 
   /**
-   * Without optional tasks and low disks, which would change the schedule for which the seed is
-   * known.
+   * Without optional tasks, low disks and bad stores, which would change the schedule for which the
+   * seed is known.
    */
   private static Hunt withFixedSchedule(LongFunction<Plan> plans, long first) {
     return new Hunt(
         seed -> {
           var plan = plans.apply(seed);
-          var faults =
-              plan.faults().stream().filter(fault -> fault.kind() != Fault.Kind.NEARLY_FULL_DISK);
+          var faults = plan.faults().stream().filter(fault -> !LATER_FAULTS.contains(fault.kind()));
           return plan.with(faults.toList()).with(plan.settings().with(Settings.Tasks.ONLY_NEEDED));
         },
         first);

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("I30")
 @Tag("I31")
 @Tag("I32")
+@Tag("I40")
 @Tag("MB-id")
 @Tag("MB-recover")
 @Tag("MB-rejoin")
@@ -108,6 +109,12 @@ class TemplateTest {
       case WIPED_DISK -> List.of("starts refused on a wiped disk");
       case LATE_MEMBER -> List.of("wiped members that their peers refused");
       case LYING_DISK -> List.of("starts refused after the disk had lied");
+      case BAD_STORES ->
+          List.of(
+              "stores with a bad block that were replaced",
+              "stores replaced during a start",
+              "stores with read errors",
+              "disk CRASH_BEFORE at RENAME, SWITCH");
       case POWER_LOSS_AHEAD_OF_THE_WAL -> List.of("starts with a store ahead of the WAL");
       case DAMAGE ->
           List.of(

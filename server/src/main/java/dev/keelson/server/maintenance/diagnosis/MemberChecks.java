@@ -150,6 +150,13 @@ final class MemberChecks {
   }
 
   private void checkCorruption() {
+    long repairs = (long) metrics.values("keelson_disk_repairs_total").sum();
+    if (repairs > 0) {
+      find(
+          Level.NOTE,
+          "has repaired corrupt data since it started (repairs: %d)".formatted(repairs),
+          "Check or replace its disk. Its server log names the file.");
+    }
     for (var copies : metrics.named("keelson_disk_corrupt_copies")) {
       String directory = copies.label("directory");
       if (copies.value() > 0 && copies.label("state").equals("in_use")) {

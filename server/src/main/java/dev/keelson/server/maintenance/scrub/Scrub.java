@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads all that is on disk again and again, slowly ("keelson-scrub"), so that damage is found
- * while the peers still have the data (DK-scrub). Damage ends the member before any client is
- * answered from it.
+ * while the peers still have the data (DK-scrub).
  */
 public final class Scrub extends ReportingRound implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Scrub.class);
@@ -33,6 +32,7 @@ public final class Scrub extends ReportingRound implements AutoCloseable {
   private final Supplier<WalAudit> logs;
   private final Clock clock;
   private final Pace pace;
+  private final Findings findings;
   private final Worker worker;
   private final LongAdder passes = new LongAdder();
   private final LongAdder bytes = new LongAdder();
@@ -51,10 +51,14 @@ public final class Scrub extends ReportingRound implements AutoCloseable {
   public record Pace(long intervalNanos, long bytesPerSecond) {}
 
   /**
+   * Receive the files that are corrupt or unreadable. The second also learns why the worker ended.
+   */
+  public record Findings(Consumer<Throwable> inWal, Consumer<Throwable> inStore) {}
+
+  /**
    * A scrub, not started yet.
    *
    * @param logs a new reading of the log
-   * @param failed is told of damage, or why the worker ended otherwise
    */
   public Scrub(
       LiveStore store,
@@ -62,9 +66,10 @@ public final class Scrub extends ReportingRound implements AutoCloseable {
       Pace pace,
       Clock clock,
       RandomSource random,
-      Consumer<Throwable> failed,
+      Findings findings,
       Worker worker) {
-    super(failed);
+    super(findings.inStore());
+    this.findings = findings;
     this.store = store;
     this.logs = logs;
     this.clock = clock;
@@ -108,7 +113,10 @@ public final class Scrub extends ReportingRound implements AutoCloseable {
       long read = current.step();
       if (read == 0) {
         endPass(current);
-        completed();
+        dueNanos = beganNanos + pace.intervalNanos();
+        if (current.isClean()) {
+          completed();
+        }
         return Math.max(1, dueNanos - clock.nanoTime());
       }
       bytes.add(read);
@@ -121,7 +129,7 @@ public final class Scrub extends ReportingRound implements AutoCloseable {
   }
 
   private ScrubPass begin() {
-    var begun = new ScrubPass(store, logs.get());
+    var begun = new ScrubPass(store, logs.get(), findings);
     pass = begun;
     beganNanos = clock.nanoTime();
     bytesOfPass = 0;
@@ -135,7 +143,6 @@ public final class Scrub extends ReportingRound implements AutoCloseable {
 
   private void completed() {
     passes.increment();
-    dueNanos = beganNanos + pace.intervalNanos();
     log.info(
         "scrub found no corruption bytes={} seconds={}",
         bytesOfPass,

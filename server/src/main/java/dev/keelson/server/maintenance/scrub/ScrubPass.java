@@ -1,13 +1,11 @@
 package dev.keelson.server.maintenance.scrub;
 
 import dev.keelson.server.health.DamageFoundException;
-import dev.keelson.server.health.StorageError;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.storage.mvcc.ContentAudit;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import dev.keelson.storage.mvcc.engine.EngineFile;
 import dev.keelson.storage.wal.WalAudit;
-import dev.keelson.storage.wal.WalException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -25,9 +23,13 @@ final class ScrubPass implements AutoCloseable {
   private final LiveStore.Hold held;
   private final WalAudit log;
   private final Deque<EngineFile> files;
+  private final Scrub.Findings findings;
   private @Nullable ContentAudit content;
+  private boolean hasWalFailed;
+  private boolean hasStoreFailed;
 
-  ScrubPass(LiveStore live, WalAudit log) {
+  ScrubPass(LiveStore live, WalAudit log, Scrub.Findings findings) {
+    this.findings = findings;
     this.live = live;
     this.log = log;
     this.held = live.hold();
@@ -40,30 +42,37 @@ final class ScrubPass implements AutoCloseable {
   }
 
   /**
-   * Reads on, a little or a file.
+   * Reads on, a little or a file. Corruption of the WAL does not hide that of the store.
    *
    * @return bytes that were read; 0 when all has been read
-   * @throws DamageFoundException if it is not what was written
+   * @throws DamageFoundException if all files are intact, but their contents do not match
    */
-  long step() throws IOException {
+  long step() {
     try {
-      long bytes = log.step();
+      long bytes = hasWalFailed ? 0 : log.step();
       if (bytes > 0) {
         return bytes;
       }
+    } catch (IOException e) {
+      hasWalFailed = true;
+      findings.inWal().accept(e);
+    }
+    try {
       var file = files.poll();
       if (file != null) {
         held.store().verify(file);
         return Math.max(1, file.bytes());
       }
-    } catch (WalException e) {
-      throw new DamageFoundException(String.valueOf(e.getMessage()), e);
+      return readContent();
     } catch (EngineException e) {
-      throw StorageError.of(e) == StorageError.CORRUPT
-          ? new DamageFoundException(String.valueOf(e.getMessage()), e)
-          : e;
+      hasStoreFailed = true;
+      findings.inStore().accept(e);
+      return 0;
     }
-    return readContent();
+  }
+
+  boolean isClean() {
+    return !hasWalFailed && !hasStoreFailed;
   }
 
   /** Begun last: what is compacted while it is open keeps its space. */

@@ -6,6 +6,7 @@ import dev.keelson.machine.work.Worker;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.support.measure.Distribution;
 import dev.keelson.storage.mvcc.MvccStore;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,7 +155,7 @@ public final class SpaceReclaimer implements AutoCloseable {
     @Override
     public long run() {
       if (isCorrupt.getAsBoolean()) {
-        // A merge that reads a corrupt block stops the member, whose vote the others may need.
+        // A merge that reads a corrupt block makes the store refuse all writes.
         requests.drainTo(waiting);
         respond(
             new Result.Refused(
@@ -178,6 +179,10 @@ public final class SpaceReclaimer implements AutoCloseable {
           }
           respond(rewrite(store));
         }
+        return CHECK_NANOS;
+      } catch (EngineException e) {
+        respond(new Result.Refused("cannot defragment: " + e.getMessage()));
+        failed(e);
         return CHECK_NANOS;
       }
     }

@@ -12,6 +12,7 @@ import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.ReadView;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -81,6 +82,10 @@ public final class SpaceScan extends ReportingRound {
       var now = mark(view);
       long pause = step(view, now);
       return now.storedBytes() == 0 ? EMPTY_INTERVAL_NANOS : pause;
+    } catch (EngineException e) {
+      pass = null;
+      failed(e);
+      return INTERVAL_NANOS;
     }
   }
 

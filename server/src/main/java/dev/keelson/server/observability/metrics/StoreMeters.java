@@ -119,6 +119,14 @@ record StoreMeters(MetricSources sources) {
           sink.value(corruption.reason().isPresent() ? 1 : 0, directory, "in_use");
           sink.value(corruption.keptCopies(), directory, "kept");
         });
+    families.counters(
+        "keelson_disk_repairs_total",
+        "Repairs that kept the member ID: replacements of the store, and drops of WAL records.",
+        List.of("part"),
+        sink -> {
+          sink.value(corruption.storeRepairs(), "store");
+          sink.value(corruption.walRepairs(), "wal");
+        });
   }
 
   private static void registerBackups(MetricFamilies families, Backups backups) {

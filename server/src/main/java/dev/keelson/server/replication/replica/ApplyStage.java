@@ -1,11 +1,13 @@
 package dev.keelson.server.replication.replica;
 
 import dev.keelson.api.command.StateClaim;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.SnapshotDescriptor;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.state.apply.ApplyLoop;
 import dev.keelson.server.state.apply.ApplyMeasures;
 import dev.keelson.server.state.apply.ApplyResult;
@@ -17,12 +19,18 @@ import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.state.apply.Quota;
 import dev.keelson.server.state.apply.StateComparison;
 import dev.keelson.server.state.apply.WalLead;
+import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.StateHash;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The state machine as the replica thread uses it; the applying is done by "keelson-apply". */
 public final class ApplyStage implements StateMachine, AutoCloseable {
+  /** Reported as the worker if a read has failed, after which the loop waits for a repair. */
+  public static final String FAILED_READ = "apply-read";
+
   private final ApplyLoop loop;
   private final LiveStore store;
   private final ReplicaInbox inbox;
@@ -31,6 +39,7 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
   private final StateComparison comparison;
   private final SnapshotInstallation installation;
   private final MemberFailure failure;
+  private final long lastIndexAtStart;
   private volatile boolean walIsComplete;
 
   /** What becomes of a snapshot that has arrived. */
@@ -66,6 +75,8 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
     this.comparison = comparison;
     this.installation = installation;
     this.failure = failure;
+    this.lastIndexAtStart = inbox.status().lastIndex();
+    inbox.repairs.discardThrough(ApplyLoop.lastFailedCommand(store.current()));
     this.loop = new ApplyLoop(store, quota, new Results(), clock, worker, slowNanos);
     loop.start();
   }
@@ -77,13 +88,62 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
 
   @Override
   public void install(SnapshotDescriptor snapshot) {
-    loop.execute(
+    loop.switchStore(
         () -> {
+          loop.clearBacklog();
           installation.install(snapshot);
           comparison.replaced();
           leases.replaced(store.current());
           inbox.snapshotInstalled(snapshot);
         });
+  }
+
+  @Override
+  public void replace(StoreReplacement replacement, List<Entry> entries) {
+    loop.switchStore(
+        () -> {
+          long applied = store.current().applied().index();
+          // A stopped loop applies the later ones itself, and responds to their clients.
+          var missing = entries.stream().filter(entry -> entry.index() <= applied).toList();
+          if (replacement.install(missing, next -> recordLead(next, next.applied()))) {
+            switched(applied);
+          }
+        });
+  }
+
+  /** Tries again whatever a read error has stopped. Thread-safe. */
+  public void resume() {
+    loop.switchStore(
+        () -> {
+          if (loop.isStopped() || store.hasFailedCompaction()) {
+            reopen();
+          }
+        });
+  }
+
+  private void reopen() {
+    long applied = store.current().applied().index();
+    store.reopen();
+    switched(applied);
+  }
+
+  private void switched(long appliedBefore) {
+    if (store.current().applied().index() == appliedBefore) {
+      leases.reopened(store.current());
+    } else {
+      comparison.replaced();
+      leases.replaced(store.current());
+    }
+  }
+
+  private void recordLead(MvccStore target, LogPosition applied) {
+    var status = inbox.status();
+    WalLead.record(target, status.id(), applied.index(), status.durableIndex());
+  }
+
+  @Override
+  public boolean isStopped() {
+    return loop.isStopped();
   }
 
   @Override
@@ -109,7 +169,12 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
   /** The WAL has synced every entry, and gets no more. */
   public void walCompleted() {
     walIsComplete = true;
-    loop.execute(() -> WalLead.clear(store.current()));
+    loop.execute(
+        () -> {
+          if (!loop.isStopped()) {
+            WalLead.clear(store.current());
+          }
+        });
   }
 
   public ApplyMeasures measures() {
@@ -140,8 +205,7 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
     @Override
     public void committing(LogPosition position) {
       if (!walIsComplete) {
-        var status = inbox.status();
-        WalLead.record(store.current(), status.id(), position.index(), status.durableIndex());
+        recordLead(store.current(), position);
       }
     }
 
@@ -153,6 +217,40 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
     @Override
     public void completed(long requestId, ApplyResult result) {
       inbox.pending.complete(requestId, result);
+    }
+
+    @Override
+    public void resultLost(long requestId) {
+      inbox.pending.fail(requestId, EtcdError.TIMEOUT);
+    }
+
+    @Override
+    public boolean survives(EngineException cause) {
+      if (!StorageError.of(cause).isBadFile()) {
+        return false;
+      }
+      failure.memberFailed(FAILED_READ, cause);
+      return true;
+    }
+
+    /** No other member has the entry, and no earlier run can have reported its success. */
+    @Override
+    public boolean prepareToFail(Entry command) {
+      var status = inbox.status();
+      var alone = Set.of(status.id());
+      boolean mayFail =
+          command.index() > lastIndexAtStart
+              && status.configuration().members().equals(alone)
+              && store.members().configuration().members().equals(alone);
+      if (mayFail) {
+        reopen();
+      }
+      return mayFail;
+    }
+
+    @Override
+    public void commandFailed(long index) {
+      inbox.repairs.discardThrough(index); // a member that is added later would apply it
     }
 
     @Override

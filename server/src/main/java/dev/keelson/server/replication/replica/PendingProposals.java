@@ -87,7 +87,7 @@ public final class PendingProposals {
     }
   }
 
-  void fail(long requestId, EtcdError error) {
+  public void fail(long requestId, EtcdError error) {
     var waiter = remove(requestId);
     if (waiter != null) {
       failed.increment();

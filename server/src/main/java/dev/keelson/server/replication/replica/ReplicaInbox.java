@@ -51,6 +51,7 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
   final DurabilityGate gate;
   final Clock clock;
   final WalLatency walLatency;
+  final LogRepairs repairs;
   final MemberHealth health;
 
   /** Set by a serializable read, and cleared by the loop. */
@@ -87,6 +88,7 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
     this.pending = pending;
     this.gate = gate;
     this.health = health;
+    this.repairs = new LogRepairs(worker);
     this.clock = clock;
     this.walLatency = new WalLatency(clock);
     this.nextRequestId = new AtomicLong(firstRequestId);
@@ -183,6 +185,10 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
     if (!hadSerializableRead) { // most reads then share the cache line
       hadSerializableRead = true;
     }
+  }
+
+  public LogRepairs repairs() {
+    return repairs;
   }
 
   public MemberHealth memberHealth() {
@@ -328,6 +334,7 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
         || !controls.isEmpty()
         || !transfers.isEmpty()
         || !connections.isEmpty()
+        || repairs.isRequested()
         || (persistedWakes && persisted.get() != persistedSeen)
         || (appliedWakes && applied.get() != appliedSeen);
   }

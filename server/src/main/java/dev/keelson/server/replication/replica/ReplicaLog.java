@@ -3,6 +3,7 @@ package dev.keelson.server.replication.replica;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.HardState;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.raft.LogReader;
 import java.util.List;
 
 /**
@@ -17,6 +18,17 @@ public interface ReplicaLog {
 
   /** Entries up to this index are not needed any more. */
   void release(long upToIndex);
+
+  /**
+   * As {@link #release}, and deletes the segments before a {@link #roll} even if they are empty.
+   */
+  void discard(long upToIndex);
+
+  /** Continues in a new segment. */
+  void roll();
+
+  /** Everything that was appended. */
+  LogReader entries();
 
   /** How long the writer has been at what it is doing; 0 if it does nothing. */
   long busyNanos();

@@ -195,6 +195,9 @@ public final class ReplicaLoop implements AutoCloseable {
     if (ticks.wasAway(nowNanos)) {
       comeBack(nowNanos);
     }
+    if (inbox.repairs.isRequested()) {
+      serveRepairs();
+    }
     for (var message : work.messages) {
       if (message instanceof Message.AppendAccepted accepted) {
         highestAccepted = Math.max(highestAccepted, accepted.matchIndex());
@@ -227,6 +230,12 @@ public final class ReplicaLoop implements AutoCloseable {
     }
     if (!work.readers.isEmpty()) {
       read(work.readers, nowNanos);
+    }
+  }
+
+  private void serveRepairs() {
+    if (inbox.repairs.serve(log, stateMachine, status, handedToApply) > appliedSeen) {
+      health.skipsEntries();
     }
   }
 
@@ -335,12 +344,21 @@ public final class ReplicaLoop implements AutoCloseable {
     }
     reads.expire(nowNanos);
     offerHeld();
-    long durable = Math.min(inbox.flushed.get(), status.durableIndex());
-    logRelease.release(durable, status.lastIndex(), node.progress());
+    serveRepairs();
+    if (!inbox.repairs.isHeld()) {
+      // A replacement can be ahead of the entries that the node has yet to pass on.
+      long flushed = Math.min(inbox.flushed.get(), handedToApply);
+      logRelease.release(
+          Math.min(flushed, status.durableIndex()), status.lastIndex(), node.progress());
+    }
   }
 
   private void propose(List<Proposal> gathered) {
     gathered.removeIf(proposal -> pending.dropIfCancelled(proposal.id()));
+    if (stateMachine.isStopped()) { // its replacement would skip them, and so lose their results
+      gathered.stream().filter(Proposal::forwardable).forEach(held::hold);
+      gathered.removeIf(Proposal::forwardable);
+    }
     if (gathered.isEmpty()) {
       return;
     }

@@ -26,6 +26,18 @@ public interface StateMachine {
     return true;
   }
 
+  /** Whether it has failed to read its store, and keeps the entries until that is repaired. */
+  default boolean isStopped() {
+    return false;
+  }
+
+  /**
+   * Switches to another store, after all entries that it was given.
+   *
+   * @param entries those that the replacement lacks
+   */
+  void replace(StoreReplacement replacement, List<Entry> entries);
+
   /** Answered with {@link ReplicaInbox#snapshotInstalled}. */
   void install(SnapshotDescriptor snapshot);
 

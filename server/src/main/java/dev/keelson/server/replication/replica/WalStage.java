@@ -5,6 +5,7 @@ import dev.keelson.machine.work.Workers;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.HardState;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.raft.LogReader;
 import dev.keelson.server.support.log.LogLimiter;
 import dev.keelson.storage.wal.Wal;
 import dev.keelson.storage.wal.WalListener;
@@ -73,13 +74,28 @@ public final class WalStage implements ReplicaLog, AutoCloseable {
 
   @Override
   public void release(long upToIndex) {
+    if (upToIndex >= writer.log().firstIndex()) {
+      discard(upToIndex);
+    }
+  }
+
+  @Override
+  public void discard(long upToIndex) {
     try {
-      if (upToIndex >= writer.log().firstIndex()) {
-        var unused = writer.release(upToIndex);
-      }
+      var unused = writer.release(upToIndex);
     } catch (IOException e) {
       throw new UncheckedIOException("failed to release old WAL segments", e);
     }
+  }
+
+  @Override
+  public void roll() {
+    writer.roll();
+  }
+
+  @Override
+  public LogReader entries() {
+    return writer.log();
   }
 
   @Override

@@ -10,14 +10,11 @@ import dev.keelson.server.replication.transport.SnapshotSink;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
-import dev.keelson.storage.mvcc.engine.EngineException;
 import dev.keelson.storage.mvcc.engine.EngineFactory;
 import dev.keelson.storage.snapshot.Chunk;
 import dev.keelson.storage.snapshot.ChunkPosition;
-import dev.keelson.storage.snapshot.Receipt;
 import dev.keelson.storage.snapshot.ReceivedSnapshot;
 import dev.keelson.storage.snapshot.SnapshotInstaller;
-import dev.keelson.storage.snapshot.SnapshotReceiver;
 import dev.keelson.storage.snapshot.StateDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,8 +40,11 @@ public final class IncomingSnapshots implements SnapshotSink, ApplyStage.Snapsho
   private final InstallMarker marker;
   private final SnapshotInstaller installer;
   // Guarded by this; held while a chunk is written, and for the switch of directories.
-  private @Nullable SnapshotReceiver receiver;
+  private final SnapshotDownload download;
   private boolean installing;
+
+  /** A repair uses the directory for incoming snapshots. */
+  private boolean reserved;
 
   /** A whole store is being read, for its sums, with the lock in hand. */
   private volatile boolean reading;
@@ -69,38 +69,37 @@ public final class IncomingSnapshots implements SnapshotSink, ApplyStage.Snapsho
     this.state = state;
     this.engines = engines;
     this.marker = marker;
+    this.download = new SnapshotDownload(state, engines);
     this.installer = new SnapshotInstaller(disk, state);
   }
 
   @Override
   public synchronized ChunkPosition begin(long from, Bytes manifest) throws IOException {
-    if (installing || received != null) {
+    if (isBusy()) {
       throw new IOException("another snapshot has arrived and is about to be installed");
     }
-    closeReceiver();
     reading = true;
     try {
-      receiver = state.receive(manifest);
+      return download.begin(from, manifest);
     } finally {
       reading = false;
     }
-    return receiver.next();
+  }
+
+  private boolean isBusy() {
+    return installing || reserved || received != null;
   }
 
   @Override
   public synchronized void accept(Chunk chunk) throws IOException {
-    if (current().accept(chunk) instanceof Receipt.Refused refused) {
-      throw new IOException("a chunk was refused: " + refused.reason());
-    }
+    download.accept(chunk);
   }
 
   @Override
   public synchronized SnapshotDescriptor complete() throws IOException {
     reading = true;
     try {
-      var complete = current().finish();
-      closeReceiver();
-      verify(complete);
+      var complete = download.finish();
       received = complete;
       return complete.manifest().descriptor();
     } finally {
@@ -108,38 +107,43 @@ public final class IncomingSnapshots implements SnapshotSink, ApplyStage.Snapsho
     }
   }
 
-  /** An earlier release sends corrupt blocks under valid checksums of the transfer. */
-  private void verify(ReceivedSnapshot snapshot) throws IOException {
-    try {
-      engines.verify(snapshot.files());
-    } catch (EngineException e) {
-      var unused = state.deleteIncomingUpTo(Long.MAX_VALUE);
-      throw new IOException("the received snapshot failed verification: " + e.getMessage(), e);
-    }
-  }
-
   @Override
   public synchronized void abort() {
+    download.abort();
+  }
+
+  /** Refuses the leader's snapshots until {@link #release}; false if one is being installed. */
+  public synchronized boolean reserve() {
+    if (isBusy()) {
+      return false;
+    }
+    download.abort();
+    reserved = true;
+    return true;
+  }
+
+  /** Ends a repair, and deletes what it has not installed. */
+  public synchronized void release() {
+    reserved = false;
+    deleteUpTo(Long.MAX_VALUE);
+  }
+
+  /** Opens the snapshot that a repair has fetched, so that it can catch up. */
+  public FetchedStore open(ReceivedSnapshot fetched, long journalBytes) throws IOException {
+    state.detachIncoming();
+    var opened = MvccStore.open(engines.open(fetched.files()), storeConfig.withCacheBytes(0));
+    return new FetchedStore(opened, journalBytes, () -> switchTo(fetched));
+  }
+
+  /** Apply thread. The WAL stays as it is. */
+  private synchronized void switchTo(ReceivedSnapshot fetched) {
+    installing = true;
     try {
-      closeReceiver();
+      state.switchTo(fetched);
     } catch (IOException e) {
-      log.warn("failed to close an abandoned snapshot reason={}", e.getMessage());
+      throw new UncheckedIOException("failed to replace the store", e);
     }
-  }
-
-  private SnapshotReceiver current() throws IOException {
-    if (receiver == null) {
-      throw new IOException("no snapshot was begun");
-    }
-    return receiver;
-  }
-
-  private void closeReceiver() throws IOException {
-    if (receiver != null) {
-      var open = receiver;
-      receiver = null;
-      open.close();
-    }
+    store.replace(MvccStore.open(engines.open(state.live()), storeConfig), this::cleanUp);
   }
 
   /** Replica thread, which must not wait for the lock: the disk is written to while it is held. */
@@ -160,13 +164,13 @@ public final class IncomingSnapshots implements SnapshotSink, ApplyStage.Snapsho
   }
 
   private synchronized void deleteUpTo(long index) {
-    if (installing || received != null) {
+    if (isBusy()) {
       return;
     }
     try {
       if (state.deleteIncomingUpTo(index)) {
         log.info("deleted an obsolete snapshot index={}", index);
-        closeReceiver();
+        download.abort();
       }
     } catch (IOException e) {
       log.warn("failed to delete an obsolete snapshot reason={}", e.getMessage());

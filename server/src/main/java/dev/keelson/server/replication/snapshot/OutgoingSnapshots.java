@@ -3,13 +3,13 @@ package dev.keelson.server.replication.snapshot;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
-import dev.keelson.raft.SnapshotDescriptor;
 import dev.keelson.raft.membership.Configuration;
 import dev.keelson.server.health.StorageError;
 import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.replication.replica.ReplicaInbox;
 import dev.keelson.server.replication.replica.SnapshotShipper;
 import dev.keelson.server.replication.transport.MemberTransport;
+import dev.keelson.server.replication.transport.RepairRequest;
 import dev.keelson.server.replication.transport.TransferListener;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.storage.mvcc.MvccStore;
@@ -18,9 +18,12 @@ import dev.keelson.storage.mvcc.engine.EngineFactory;
 import dev.keelson.storage.snapshot.Checkpoint;
 import dev.keelson.storage.snapshot.StateDirectory;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +33,8 @@ import org.slf4j.LoggerFactory;
  * after the other ("keelson-checkpoint"), while the store goes on.
  */
 public final class OutgoingSnapshots implements SnapshotShipper, AutoCloseable {
+  public static final String WORKER = "keelson-checkpoint";
+
   private static final Logger log = LoggerFactory.getLogger(OutgoingSnapshots.class);
 
   private final LiveStore store;
@@ -44,6 +49,9 @@ public final class OutgoingSnapshots implements SnapshotShipper, AutoCloseable {
 
   /** At most one for a peer: the core orders the next one when the last has ended. */
   private final ConcurrentLinkedQueue<Wanted> wanted = new ConcurrentLinkedQueue<>();
+
+  /** At most one for a peer, whose newer connection replaces the older one. */
+  private final ConcurrentSkipListMap<Long, RepairRequest> requests = new ConcurrentSkipListMap<>();
 
   /** Peers that a snapshot travels to, perhaps since an earlier term. */
   private final Set<Long> travelling = ConcurrentHashMap.newKeySet();
@@ -85,6 +93,12 @@ public final class OutgoingSnapshots implements SnapshotShipper, AutoCloseable {
     worker.wake();
   }
 
+  /** A peer needs a snapshot for its repair, which any member may send. Thread-safe. */
+  public void request(long peer, RepairRequest request) {
+    requests.put(peer, request);
+    worker.wake();
+  }
+
   private final class Rounds implements Round {
     @Override
     public long run() {
@@ -94,17 +108,21 @@ public final class OutgoingSnapshots implements SnapshotShipper, AutoCloseable {
       if (next != null && stillLeads(next.term) && !travelling.contains(next.peer)) {
         takeAndShip(next);
       }
-      return wanted.isEmpty() ? WHEN_WOKEN : 0;
+      var request = requests.pollFirstEntry();
+      if (request != null) {
+        respond(request.getKey(), request.getValue());
+      }
+      return hasWork() ? 0 : WHEN_WOKEN;
     }
 
     @Override
     public boolean hasWork() {
-      return !wanted.isEmpty();
+      return !wanted.isEmpty() || !requests.isEmpty();
     }
 
     @Override
     public void failed(Throwable cause) {
-      failure.memberFailed("keelson-checkpoint", cause);
+      failure.memberFailed(WORKER, cause);
     }
   }
 
@@ -116,71 +134,89 @@ public final class OutgoingSnapshots implements SnapshotShipper, AutoCloseable {
 
   private void takeAndShip(Wanted order) {
     long peer = order.peer;
-    if (store.current().isUnfinished()) {
+    var checkpoint = take(peer).orElse(null);
+    if (checkpoint == null) {
       inbox.snapshotShipped(peer, order.atLeastIndex, false); // ordered again after a pause
-      return;
-    }
-    try {
-      var checkpoint = take();
-      if (!stillLeads(order.term)) {
-        checkpoint.close(); // it took its time
-        return;
-      }
-      SnapshotDescriptor descriptor = checkpoint.manifest().descriptor();
-      long index = descriptor.position().index();
-      if (index < order.atLeastIndex) {
-        checkpoint.close();
-        inbox.snapshotShipped(peer, index, false);
-        return;
-      }
-      log.info(
-          "sending snapshot peer={} index={} bytes={}",
-          Long.toHexString(peer),
-          index,
-          checkpoint.manifest().totalBytes());
+    } else if (!stillLeads(order.term)) {
+      checkpoint.close(); // it took its time
+    } else if (indexOf(checkpoint) < order.atLeastIndex) {
+      checkpoint.close();
+      inbox.snapshotShipped(peer, indexOf(checkpoint), false);
+    } else {
+      long index = indexOf(checkpoint);
       travelling.add(peer);
-      transport.shipSnapshot(peer, order.term, checkpoint, new Shipped(peer, index));
+      var listener =
+          new Shipped(
+              peer,
+              checkpoint,
+              delivered -> {
+                travelling.remove(peer); // first: the core may order the next one at once
+                inbox.snapshotShipped(peer, index, delivered);
+              });
+      transport.shipSnapshot(peer, order.term, checkpoint, listener);
+    }
+  }
+
+  private void respond(long peer, RepairRequest request) {
+    take(peer)
+        .ifPresentOrElse(
+            checkpoint -> request.send(checkpoint, new Shipped(peer, checkpoint, unused -> {})),
+            () -> request.refuse("the peer failed to create a snapshot"));
+  }
+
+  private static long indexOf(Checkpoint checkpoint) {
+    return checkpoint.manifest().descriptor().position().index();
+  }
+
+  private Optional<Checkpoint> take(long peer) {
+    try (var held = store.hold()) {
+      return held.store().isUnfinished()
+          ? Optional.empty()
+          : Optional.of(
+              Checkpoint.take(held.store(), disk, state.newCheckpoint(), engines, configuration));
     } catch (IOException | EngineException e) {
       log.error("failed to create a snapshot for peer={}", Long.toHexString(peer), e);
       if (StorageError.of(e).isBadFile()) {
-        failure.memberFailed("keelson-checkpoint", e);
+        failure.memberFailed(WORKER, e);
+      } else {
+        flushOrReport();
       }
-      // If the store itself has failed, so does this, and the member stops. Otherwise a leader
-      // whose commit waits for this peer would keep leading and try for ever.
+      return Optional.empty();
+    }
+  }
+
+  /** If the store itself has failed, a leader that waits for this peer must not try for ever. */
+  private void flushOrReport() {
+    try {
       store.flush();
-      inbox.snapshotShipped(peer, order.atLeastIndex, false);
+    } catch (EngineException e) {
+      failure.memberFailed(WORKER, e);
     }
   }
 
-  private Checkpoint take() throws IOException {
-    try (var held = store.hold()) {
-      return Checkpoint.take(held.store(), disk, state.newCheckpoint(), engines, configuration);
-    }
-  }
-
-  private final class Shipped implements TransferListener {
+  private static final class Shipped implements TransferListener {
     private final long peer;
-    private final long index;
+    private final Consumer<Boolean> ended;
 
-    Shipped(long peer, long index) {
+    Shipped(long peer, Checkpoint checkpoint, Consumer<Boolean> ended) {
       this.peer = peer;
-      this.index = index;
+      this.ended = ended;
+      log.info(
+          "sending snapshot peer={} index={} bytes={}",
+          Long.toHexString(peer),
+          indexOf(checkpoint),
+          checkpoint.manifest().totalBytes());
     }
 
     @Override
     public void delivered() {
-      ended(true);
+      ended.accept(true);
     }
 
     @Override
     public void failed(String reason) {
       log.warn("failed to send snapshot peer={} reason=\"{}\"", Long.toHexString(peer), reason);
-      ended(false);
-    }
-
-    private void ended(boolean delivered) {
-      travelling.remove(peer); // first: the core may order the next one at once
-      inbox.snapshotShipped(peer, index, delivered);
+      ended.accept(false);
     }
   }
 

@@ -53,22 +53,27 @@ final class Handshake {
   }
 
   Hello hello(long peer, Hello.Purpose purpose, MemberTable members) {
-    return Hello.newBuilder()
+    return identify(self, peer, purpose)
         .addAllPeerUrls(members.find(self.memberId()).map(Member::peerUrls).orElse(List.of()))
         .setMembersVersion(members.version())
-        .setIncarnation(self.incarnation())
+        .setServerVersion(serverVersion)
+        .setRestored(restored.get())
+        .setTimeline(timeline.get())
+        .build();
+  }
+
+  /** The part of a hello that a member knows without its store. */
+  static Hello.Builder identify(ServerIdentity self, long peer, Hello.Purpose purpose) {
+    return Hello.newBuilder()
         .setMagic(MAGIC)
         .setProtocolVersion(PROTOCOL_VERSION)
         .setClusterId(self.clusterId())
         .setFromMember(self.memberId())
+        .setIncarnation(self.incarnation())
         .setToMember(peer)
-        .setServerVersion(serverVersion)
         .setPurpose(purpose)
-        .setRestored(restored.get())
-        .setTimeline(timeline.get())
         .setSpeaks(ClusterVersion.NEWEST)
-        .setCapabilities(Features.OWN)
-        .build();
+        .setCapabilities(Features.OWN);
   }
 
   Welcome welcome() {

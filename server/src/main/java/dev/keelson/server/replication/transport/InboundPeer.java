@@ -15,6 +15,7 @@ import dev.keelson.server.replication.transport.DisconnectReason.Cause;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /**
  * A connection that another process dialled: unknown first, then a peer that sends us messages.
@@ -25,7 +26,9 @@ final class InboundPeer implements FrameHandler {
   private final Acceptor acceptor;
   private final SnapshotReceptions snapshots;
   private final FirstContacts firstContacts;
+  private final Executor readThread;
   private State state = new State.Unknown();
+  private Hello.Purpose purpose = Hello.Purpose.PURPOSE_UNSPECIFIED;
   private int ticks;
 
   private sealed interface State {
@@ -37,13 +40,17 @@ final class InboundPeer implements FrameHandler {
     record Peer(long id, PeerCounters counters) implements State {}
 
     record Sender(long id, SnapshotReceptions.Reception reception) implements State {}
+
+    record Fetcher(long id, RepairConnection repair) implements State {}
   }
 
   InboundPeer(
       TransportContext context,
       Acceptor acceptor,
       SnapshotReceptions snapshots,
-      FirstContacts firstContacts) {
+      FirstContacts firstContacts,
+      Executor readThread) {
+    this.readThread = readThread;
     this.context = context;
     this.acceptor = acceptor;
     this.snapshots = snapshots;
@@ -57,13 +64,13 @@ final class InboundPeer implements FrameHandler {
       case State.FirstContact unused -> false;
       case State.Peer(var id, var unused) -> id == peer;
       case State.Sender(var id, var unused) -> id == peer;
+      case State.Fetcher(var id, var unused) -> id == peer;
     };
   }
 
   /** Whether a connection of the peer for this purpose takes the place of this one. */
   boolean isFrom(long peer, Hello.Purpose purpose) {
-    boolean forSnapshots = state instanceof State.Sender;
-    return isFrom(peer) && forSnapshots == (purpose == Hello.Purpose.SNAPSHOT);
+    return isFrom(peer) && this.purpose == purpose;
   }
 
   @Override
@@ -77,6 +84,7 @@ final class InboundPeer implements FrameHandler {
       case State.Unknown unused -> closeIfHandshakeIsLate(connection);
       case State.FirstContact unused -> closeIfHandshakeIsLate(connection);
       case State.Peer unused -> closeIfSilent(connection);
+      case State.Fetcher(var unused, var repair) -> repair.tick();
       case State.Sender(var unused, var reception) -> {
         reception.tick();
         closeIfSilent(connection);
@@ -124,6 +132,7 @@ final class InboundPeer implements FrameHandler {
         }
       }
       case State.Sender(var unused, var reception) -> reception.onFrame(kind, body);
+      case State.Fetcher(var unused, var repair) -> repair.onFrame(kind, body);
     }
   }
 
@@ -156,6 +165,7 @@ final class InboundPeer implements FrameHandler {
             .setTable(MemberTableCodec.encode(members))
             .setVersion(members.version())
             .setTermLeader(context.listener().termLeader())
+            .setSnapshotIndex(context.listener().snapshotIndex())
             .setWaitsFor(waitsFor.map(NotReadyReason::text).orElse(""))
             .setWaitsForCode(waitsFor.map(reason -> reason.code().id()).orElse(""))
             .build());
@@ -224,23 +234,37 @@ final class InboundPeer implements FrameHandler {
   private void welcome(FrameConnection connection, Hello hello) throws FrameException {
     long peer = hello.getFromMember();
     acceptor.supersede(peer, hello.getPurpose());
+    purpose = hello.getPurpose();
     state =
         switch (hello.getPurpose()) {
           case RAFT -> new State.Peer(peer, acceptor.countersOf(peer));
           case SNAPSHOT -> new State.Sender(peer, snapshots.new Reception(connection, peer));
+          case REPAIR ->
+              new State.Fetcher(peer, new RepairConnection(context, readThread, connection, peer));
           case PURPOSE_UNSPECIFIED, UNRECOGNIZED ->
               throw new FrameException("unknown connection purpose");
         };
     connection.allowFrames(context.config().maxFrameBytes());
     connection.send(FrameKind.WELCOME, context.handshake().welcome());
-    acceptor.welcomed(hello);
+    if (state instanceof State.Fetcher(var unused, var repair)) {
+      context.listener().onRepairRequest(peer, repair);
+    } else {
+      acceptor.welcomed(hello);
+    }
   }
 
   @Override
-  public void onWritable(FrameConnection connection) {}
+  public void onWritable(FrameConnection connection) {
+    if (state instanceof State.Fetcher(var unused, var repair)) {
+      repair.onWritable();
+    }
+  }
 
   @Override
   public void onClosed(FrameConnection connection, DisconnectReason reason) {
+    if (state instanceof State.Fetcher(var unused, var repair)) {
+      repair.onClosed(reason);
+    }
     acceptor.closed(this, connection, reason);
   }
 }

@@ -12,32 +12,21 @@ import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.tls.HandshakeFailure;
 import dev.keelson.tls.TlsContexts;
-import dev.keelson.tls.UnixSocket;
-import io.netty.buffer.Unpooled;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.Socket;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks a peer for the members, before this process is one. Blocks; for the start only. */
+/** Asks a peer for the members, before this process is one. Blocks. */
 public final class MemberQuery {
   private static final Logger LOG = LoggerFactory.getLogger(NettyPeerTransport.class);
-  private static final int MAX_ANSWER_BYTES = 16 << 20;
+
   private static final int MAX_LOGGED_CAUSES = 8;
 
   private final Optional<TlsContexts> tls;
@@ -65,16 +54,18 @@ public final class MemberQuery {
    * @param waitsFor why the process is no member again; empty if only the leader could tell
    * @param etcd of one that is no member yet itself, and was started on etcd's data
    * @param termLeader the leader of its term, even if that leads no more; 0 if unknown
+   * @param snapshotIndex it can send a snapshot of at least this index for a repair; 0 if it cannot
    */
   public record Answer(
       long by,
       MemberTable members,
       Optional<NotReadyReason> waitsFor,
       Optional<EtcdData> etcd,
-      long termLeader) {
+      long termLeader,
+      long snapshotIndex) {
     /** Of a member. */
     public Answer(long by, MemberTable members, Optional<NotReadyReason> waitsFor) {
-      this(by, members, waitsFor, Optional.empty(), 0);
+      this(by, members, waitsFor, Optional.empty(), 0, 0);
     }
 
     /** To a plain query, 0.2.0 and earlier never report that they have none. */
@@ -98,11 +89,13 @@ public final class MemberQuery {
     if (url.isEmpty() || (url.get().isSecure() && tls.isEmpty())) {
       return Optional.empty();
     }
-    try {
-      var answer =
-          url.get().isSocketFile()
-              ? overSocketFile(url.get(), request(returning), timeout, tls)
-              : overTcp(url.get(), request(returning), timeout, tls);
+    try (var socket = PeerSocket.open(url.get(), tls, timeout)) {
+      socket.send(FrameKind.MEMBERS_REQUEST, request(returning));
+      var frame = socket.receive();
+      if (frame.kind() != FrameKind.MEMBERS_ANSWER) {
+        return Optional.empty();
+      }
+      var answer = Frames.parse(frame.body(), MembersAnswer::parseFrom);
       logged.remove(peerUrl);
       return Optional.of(
           new Answer(
@@ -112,7 +105,8 @@ public final class MemberQuery {
                   .filter(text -> !text.isEmpty())
                   .map(text -> NotReadyReason.parse(answer.getWaitsForCode(), text)),
               answer.hasEtcd() ? Optional.of(decode(answer.getEtcd())) : Optional.empty(),
-              answer.getTermLeader()));
+              answer.getTermLeader(),
+              answer.getSnapshotIndex()));
     } catch (SSLException e) {
       logOnce(peerUrl, HandshakeFailure.reason(e));
       return Optional.empty();
@@ -137,44 +131,6 @@ public final class MemberQuery {
     return new Returning(new Member(1, "probe", peerUrls, List.of(), true, 1), List.of());
   }
 
-  private static MembersAnswer overTcp(
-      PeerUrl url, byte[] request, Duration timeout, Optional<TlsContexts> tls) throws IOException {
-    // The search for a SOCKS proxy fails for a zone with a hyphen.
-    try (var plain = new Socket(Proxy.NO_PROXY)) {
-      int millis = Math.toIntExact(timeout.toMillis());
-      plain.connect(new InetSocketAddress(url.host(), url.port()), millis);
-      plain.setSoTimeout(millis);
-      return exchange(plain, url, request, tls);
-    }
-  }
-
-  private static MembersAnswer exchange(
-      Socket plain, PeerUrl url, byte[] request, Optional<TlsContexts> tls) throws IOException {
-    var socket =
-        url.isSecure() ? tls.orElseThrow().secure(plain, url.serverName(), url.port()) : plain;
-    socket.getOutputStream().write(request);
-    return read(new DataInputStream(socket.getInputStream()));
-  }
-
-  private static MembersAnswer overSocketFile(
-      PeerUrl url, byte[] request, Duration timeout, Optional<TlsContexts> tls) throws IOException {
-    try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-      // A Unix socket has no read timeout, but closing it ends a blocked call.
-      CompletableFuture.delayedExecutor(timeout.toNanos(), TimeUnit.NANOSECONDS)
-          .execute(() -> abort(channel));
-      channel.connect(UnixDomainSocketAddress.of(url.host()));
-      return exchange(new UnixSocket(channel), url, request, tls);
-    }
-  }
-
-  private static void abort(SocketChannel channel) {
-    try {
-      channel.close();
-    } catch (IOException e) {
-      // The query has failed in any case.
-    }
-  }
-
   private static EtcdData decode(dev.keelson.api.peer.EtcdData data) {
     return new EtcdData(
         data.getClusterId(),
@@ -183,7 +139,7 @@ public final class MemberQuery {
         data.getLastIndex());
   }
 
-  private static byte[] request(Optional<Returning> returning) {
+  private static MembersRequest request(Optional<Returning> returning) {
     var request =
         MembersRequest.newBuilder()
             .setMagic(Handshake.MAGIC)
@@ -193,25 +149,6 @@ public final class MemberQuery {
             request
                 .setReturning(MemberTableCodec.encode(process.self()))
                 .addAllLost(process.lost()));
-    var frame = Unpooled.buffer();
-    Frames.write(frame, FrameKind.MEMBERS_REQUEST, request.build());
-    var bytes = new byte[frame.readableBytes()];
-    frame.readBytes(bytes);
-    return bytes;
-  }
-
-  private static MembersAnswer read(DataInputStream in) throws IOException {
-    int length = in.readInt();
-    int checksum = in.readInt();
-    if (length < Frames.KIND_BYTES || length > MAX_ANSWER_BYTES) {
-      throw new FrameException("invalid response size of " + length + " bytes");
-    }
-    var content = Unpooled.wrappedBuffer(in.readNBytes(length));
-    boolean whole =
-        content.readableBytes() == length && Frames.checksum(content, 0, length) == checksum;
-    if (!whole || content.readByte() != FrameKind.MEMBERS_ANSWER.getNumber()) {
-      throw new FrameException("the response is not a member list");
-    }
-    return Frames.parse(content, MembersAnswer::parseFrom);
+    return request.build();
   }
 }

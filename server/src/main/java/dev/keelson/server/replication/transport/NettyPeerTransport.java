@@ -190,7 +190,9 @@ public final class NettyPeerTransport implements MemberTransport {
   private SocketAddress bind(String url, SnapshotReceptions receptions) throws IOException {
     var channel =
         sockets.listen(
-            url, config, unused -> new InboundPeer(context, acceptor, receptions, firstContacts));
+            url,
+            config,
+            unused -> new InboundPeer(context, acceptor, receptions, firstContacts, readThread));
     return channel.localAddress();
   }
 

@@ -72,6 +72,15 @@ public interface PeerListener {
     return Optional.empty();
   }
 
+  /** This member can send a snapshot of at least this index for a repair; 0 if it cannot. */
+  default long snapshotIndex() {
+    return 0;
+  }
+
+  default void onRepairRequest(long peer, RepairRequest request) {
+    request.refuse("this member sends no snapshots");
+  }
+
   /** The leader of this member's term, even if it leads no more; 0 if unknown. */
   default long termLeader() {
     return 0;

@@ -193,6 +193,11 @@ final class SnapshotTransfer implements FrameHandler {
       connection.close(Cause.REFUSED, doubt.get().getDetail());
       return;
     }
+    offer(connection);
+  }
+
+  /** Starts on a connection whose handshake is complete. */
+  void offer(FrameConnection connection) {
     become(new State.Linked(connection, Phase.OFFERED));
     var list = manifest.encode();
     connection.send(

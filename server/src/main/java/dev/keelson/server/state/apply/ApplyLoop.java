@@ -3,16 +3,23 @@ package dev.keelson.server.state.apply;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.command.StateClaim;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.status.StatusCode;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
+import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Entry;
+import dev.keelson.raft.EntryType;
 import dev.keelson.raft.Invariant;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.RaftConfig;
+import dev.keelson.raft.membership.ConfigurationCodec;
 import dev.keelson.server.state.journal.JournalWriter;
 import dev.keelson.server.state.timeline.TimelineWriter;
+import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.StateHash;
+import dev.keelson.storage.mvcc.engine.EngineException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +45,8 @@ public final class ApplyLoop implements AutoCloseable {
   /** All batches that Raft hands over, and a few tasks: the replica thread must never wait. */
   private static final int QUEUE_CAPACITY = RaftConfig.MAX_APPLY_BATCHES + 64;
 
+  private static final String FAILED_NOTE = "failed-command";
+
   private final ArrayBlockingQueue<Work> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
   private final LiveStore store;
   private final Quota quota;
@@ -50,6 +59,16 @@ public final class ApplyLoop implements AutoCloseable {
   private final ApplyMeasures measures = new ApplyMeasures();
   private @Nullable JournalWriter journal;
   private @Nullable TimelineWriter timeline;
+
+  /** The entries that wait while the loop is stopped. The Raft node bounds them. */
+  private final List<Entry> backlog = new ArrayList<>();
+
+  private volatile boolean stopped;
+
+  /** The command that is being executed, and the index of one that must fail instead. */
+  private @Nullable Entry executing;
+
+  private long failingIndex;
 
   /** Receives the results of applying. Called on the apply thread; must not block. */
   public interface Listener {
@@ -76,6 +95,22 @@ public final class ApplyLoop implements AutoCloseable {
 
     /** A member's claim about its state hash was applied. */
     void claimed(StateClaim claim);
+
+    /** The store has this command already, so its result is unknown. */
+    default void resultLost(long requestId) {}
+
+    /** Whether the loop stops until {@link #switchStore}, instead of failing. */
+    default boolean survives(EngineException cause) {
+      return false;
+    }
+
+    /** Reopens the store if this command, which has failed to read, may be left without effect. */
+    default boolean prepareToFail(Entry command) {
+      return false;
+    }
+
+    /** The store has durably passed over this command. */
+    default void commandFailed(long index) {}
 
     void failed(Throwable cause);
   }
@@ -127,6 +162,35 @@ public final class ApplyLoop implements AutoCloseable {
   /** Runs a task between two batches, on the apply thread. */
   public void execute(Runnable task) {
     put(new Work.Task(task));
+  }
+
+  /** As {@link #execute}. A stopped loop continues if the task has changed the live store. */
+  @SuppressWarnings("ReferenceEquality")
+  public void switchStore(Runnable task) {
+    execute(
+        () -> {
+          var before = store.current();
+          task.run();
+          stopped &= store.current() == before;
+        });
+  }
+
+  /** A snapshot replaces the entries that wait. Apply thread only. */
+  public void clearBacklog() {
+    backlog.clear();
+  }
+
+  /** Whether a read of the store has failed, so that no entry is applied. */
+  public boolean isStopped() {
+    return stopped;
+  }
+
+  /** The index of the last command that has failed on the only member of a cluster, or 0. */
+  public static long lastFailedCommand(MvccStore store) {
+    return store
+        .getNote(FAILED_NOTE)
+        .map(note -> ByteBuffer.wrap(note.toArray()).getLong())
+        .orElse(0L);
   }
 
   /** Applies what was submitted, then ends the worker. */
@@ -205,22 +269,61 @@ public final class ApplyLoop implements AutoCloseable {
   }
 
   private void process(List<Work> gathered) {
-    store.current().setWatched(store.isWatched());
-    var batch = new Batch();
     for (var work : gathered) {
       switch (work) {
-        case Work.Entries(var entries) -> {
-          for (var entry : entries) {
-            batch.apply(entry);
-          }
-        }
+        case Work.Entries(var entries) -> backlog.addAll(entries);
         case Work.Task(var task) -> {
-          batch.commit();
+          applyBacklog();
           task.run();
         }
       }
     }
-    batch.commit();
+    applyBacklog();
+  }
+
+  private void applyBacklog() {
+    while (!stopped && !backlog.isEmpty()) {
+      passOverApplied();
+      try {
+        store.current().setWatched(store.isWatched());
+        var batch = new Batch();
+        backlog.forEach(batch::apply);
+        batch.commit();
+        backlog.clear();
+      } catch (EngineException e) {
+        var command = executing;
+        executing = null;
+        stopped = true;
+        if (!listener.survives(e)) {
+          throw e;
+        }
+        if (command != null && listener.prepareToFail(command)) {
+          failingIndex = command.index();
+          stopped = false;
+        }
+      }
+    }
+  }
+
+  /** A replacement can be ahead of the store that it replaces. */
+  private void passOverApplied() {
+    long applied = store.current().applied().index();
+    int count = (int) Math.clamp(applied - backlog.getFirst().index() + 1, 0, backlog.size());
+    if (count == 0) {
+      return;
+    }
+    var known = backlog.subList(0, count);
+    for (var entry : known) {
+      var command =
+          entry.type() == EntryType.CONFIGURATION
+              ? ConfigurationCodec.decodeWithNote(entry.payload()).note()
+              : entry.payload();
+      if (!command.isEmpty()) {
+        listener.resultLost(CommandCodec.decode(command).getRequestId());
+      }
+    }
+    listener.applied(known.getLast().position(), 0, 0);
+    known.clear();
   }
 
   /** Entries that become durable and visible together, and their results, which wait for that. */
@@ -244,12 +347,18 @@ public final class ApplyLoop implements AutoCloseable {
       switch (entry.type()) {
         case COMMAND -> {
           var command = CommandCodec.decode(entry.payload());
+          if (entry.index() == failingIndex) {
+            fail(entry, command.getRequestId());
+            return;
+          }
           if (command.hasStateClaim()) {
             listener.claimed(command.getStateClaim());
           }
           boolean awaited = listener.isAwaited(command.getRequestId());
           long before = store.current().pendingRevision();
+          executing = entry;
           var result = applier.apply(command, entry.position(), awaited);
+          executing = null;
           journal().applied(command, before);
           timeline().applied(entry.position(), command.getRequestId());
           store.timelineIs(timeline().id());
@@ -280,6 +389,27 @@ public final class ApplyLoop implements AutoCloseable {
       if (isFull()) {
         commit();
       }
+    }
+
+    /**
+     * A replay after a crash might succeed, so nothing may follow before the failure is durable.
+     */
+    private void fail(Entry entry, long requestId) {
+      commit();
+      last = entry.position();
+      entries++;
+      var note = ByteBuffer.allocate(Long.BYTES).putLong(entry.index());
+      store.current().putNote(FAILED_NOTE, Bytes.wrap(note.array()));
+      try {
+        commit();
+        store.current().flush();
+      } catch (EngineException e) {
+        throw new IllegalStateException("failed to record the failure of entry " + last.index(), e);
+      }
+      listener.commandFailed(entry.index());
+      listener.completed(
+          requestId,
+          new ApplyResult.Rejected(StatusCode.UNAVAILABLE, EtcdError.MEMBER_CORRUPT.message()));
     }
 
     private boolean isFull() {

@@ -18,6 +18,7 @@ final class CompactionRounds implements Round, AutoCloseable {
   private final Consumer<Throwable> failed;
   private final Worker worker;
   private volatile boolean scheduled;
+  private volatile boolean hasFailed;
 
   /** Stays until its removal is done, so that ever newer compactions cannot postpone it. */
   private long revision = -1;
@@ -35,6 +36,10 @@ final class CompactionRounds implements Round, AutoCloseable {
     this.worker = worker;
     compactor.whenScheduled(this::scheduled);
     worker.start(this);
+  }
+
+  boolean hasFailed() {
+    return hasFailed;
   }
 
   private void scheduled() {
@@ -61,9 +66,11 @@ final class CompactionRounds implements Round, AutoCloseable {
 
   @Override
   public void failed(Throwable cause) {
+    hasFailed = true;
     failed.accept(cause);
     log.warn(
-        "compaction failed, so this member frees no more compacted data: {}", cause.toString());
+        "compaction failed, so this member frees no compacted data until its repair: {}",
+        cause.toString());
     compactor.abandon();
   }
 

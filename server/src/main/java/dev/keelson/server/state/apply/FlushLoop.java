@@ -4,6 +4,7 @@ import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.server.support.measure.Distribution;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
  * the background.
  */
 public final class FlushLoop implements AutoCloseable {
+  public static final String WORKER = "keelson-upkeep";
   private static final Logger log = LoggerFactory.getLogger(FlushLoop.class);
   private static final long SHORTEST_WAIT_NANOS = 100_000_000;
 
@@ -27,6 +29,8 @@ public final class FlushLoop implements AutoCloseable {
    * second the number alone decides.
    */
   private static final long ENTRY_NANOS = 1_000_000;
+
+  private static final long AFTER_FAILURE_NANOS = 5_000_000_000L;
 
   private final LiveStore store;
   private final Limits limits;
@@ -56,7 +60,7 @@ public final class FlushLoop implements AutoCloseable {
     void flushedTo(long index);
   }
 
-  /** Is called with the cause if the worker ends before it was closed. */
+  /** Is called with the cause of each failure. The worker continues after one of the store. */
   @FunctionalInterface
   public interface FailureListener {
     void failed(Throwable cause);
@@ -108,9 +112,14 @@ public final class FlushLoop implements AutoCloseable {
   private final class Rounds implements Round {
     @Override
     public long run() {
-      requireSound();
-      if (nanosUntilDue() <= 0) {
-        flush();
+      try {
+        requireSound();
+        if (nanosUntilDue() <= 0) {
+          flush();
+        }
+      } catch (EngineException e) {
+        failure.failed(e); // stops the member, unless the store can be repaired
+        return AFTER_FAILURE_NANOS;
       }
       return Math.clamp(nanosUntilDue(), SHORTEST_WAIT_NANOS, LONGEST_WAIT_NANOS);
     }

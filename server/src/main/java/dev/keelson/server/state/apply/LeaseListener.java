@@ -16,4 +16,7 @@ public interface LeaseListener {
 
   /** A snapshot has replaced all leases. */
   void replaced(MvccStore installed);
+
+  /** Another store has the same leases. */
+  void reopened(MvccStore same);
 }

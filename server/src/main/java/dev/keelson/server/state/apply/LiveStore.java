@@ -199,6 +199,16 @@ public final class LiveStore implements AutoCloseable {
     listener.replaced(installed.revision());
   }
 
+  /** Drops the open batch, and restarts the compaction. Apply thread only. */
+  public void reopen() {
+    generation.compaction.close();
+    replace(current().reopen(), () -> {});
+  }
+
+  public boolean hasFailedCompaction() {
+    return generation.compaction.hasFailed();
+  }
+
   private Generation generation(MvccStore store) {
     if (journaled) {
       store.journal().enable();

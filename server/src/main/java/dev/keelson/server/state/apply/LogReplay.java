@@ -6,6 +6,7 @@ import dev.keelson.server.state.journal.JournalWriter;
 import dev.keelson.server.state.quota.QuotaRegister;
 import dev.keelson.server.state.timeline.TimelineWriter;
 import dev.keelson.storage.mvcc.MvccStore;
+import java.util.List;
 
 /** Applies a member's log to a store that no running member uses. */
 public final class LogReplay {
@@ -15,6 +16,19 @@ public final class LogReplay {
 
   /** Applies the entries after those that the store has, up to and including {@code last}. */
   public static void run(MvccStore store, LogReader log, long last) {
+    while (store.applied().index() < last) {
+      var entries = log.read(store.applied().index() + 1, last + 1, BATCH_BYTES);
+      apply(store, entries, JournalWriter.MAX_BYTES, false);
+    }
+  }
+
+  /** Applies the next entries as a running member does, so that their state hashes agree. */
+  public static void catchUp(MvccStore store, List<Entry> entries, long journalBytes) {
+    apply(store, entries, journalBytes, true);
+  }
+
+  private static void apply(
+      MvccStore store, List<Entry> entries, long journalBytes, boolean takesHashes) {
     var applier =
         new Applier(
             store,
@@ -25,29 +39,29 @@ public final class LogReplay {
             VersionRegister.load(store),
             QuotaRegister.load(store),
             PendingAnswers.fittingTheHeap());
-    var journal = new JournalWriter(store, JournalWriter.MAX_BYTES);
+    var journal = new JournalWriter(store, journalBytes);
     var timeline = new TimelineWriter(store);
-    for (long next = store.applied().index() + 1; next <= last; ) {
-      for (Entry entry : log.read(next, last + 1, BATCH_BYTES)) {
-        switch (entry.type()) {
-          case COMMAND -> {
-            var command = CommandCodec.decode(entry.payload());
-            long before = store.pendingRevision();
-            var unused = applier.apply(command, entry.position(), false);
-            journal.applied(command, before);
-            timeline.applied(entry.position(), command.getRequestId());
-          }
-          case CONFIGURATION -> {
-            var unused = applier.configure(entry, timeline);
-          }
-          case NO_OP -> timeline.applied(entry.position(), 0);
+    for (Entry entry : entries) {
+      switch (entry.type()) {
+        case COMMAND -> {
+          var command = CommandCodec.decode(entry.payload());
+          long before = store.pendingRevision();
+          var unused = applier.apply(command, entry.position(), false);
+          journal.applied(command, before);
+          timeline.applied(entry.position(), command.getRequestId());
         }
-        if (entry.index() == last || store.pendingBytes() > BATCH_BYTES) {
-          var unused = applier.takeLeaseChanges();
-          journal.seal();
-          store.commitBatch(entry.position());
+        case CONFIGURATION -> {
+          var unused = applier.configure(entry, timeline);
         }
-        next++;
+        case NO_OP -> timeline.applied(entry.position(), 0);
+      }
+      if (takesHashes && StateComparison.isDue(entry.index())) {
+        var unused = store.takeStateHash(entry.position());
+      }
+      if (entry.index() == entries.getLast().index() || store.pendingBytes() > BATCH_BYTES) {
+        var unused = applier.takeLeaseChanges();
+        journal.seal();
+        store.commitBatch(entry.position());
       }
     }
   }

@@ -41,6 +41,7 @@ class ScrubTest {
   private final List<MemoryEngine> engines = new ArrayList<>();
   private final LiveStore live = openStore(1);
   private final ManualWorker worker = new ManualWorker();
+  private final List<Throwable> walFindings = new ArrayList<>();
   private final ManualClock clock = new ManualClock(1);
 
   @AfterEach
@@ -97,6 +98,22 @@ class ScrubTest {
   }
 
   @Test
+  void continuesAfterAReadError() {
+    var scrub = start(INTERVAL, 0);
+    disk.failReads(path -> path.startsWith("/wal"));
+    while (walFindings.size() < 2) {
+      clock.advance(worker.run());
+    }
+    assertThat(scrub.passes()).isZero();
+
+    disk.failReads(_ -> false);
+    while (scrub.passes() == 0) {
+      clock.advance(worker.run());
+    }
+    assertThat(walFindings).hasSize(2);
+  }
+
+  @Test
   void withoutAnIntervalItNeverStarts() {
     var scrub = start(0, 0);
 
@@ -138,9 +155,11 @@ class ScrubTest {
             new Scrub.Pace(intervalNanos, RATE),
             clock,
             new FixedRandom(draw),
-            cause -> {
-              throw new AssertionError(cause);
-            },
+            new Scrub.Findings(
+                walFindings::add,
+                cause -> {
+                  throw new AssertionError(cause);
+                }),
             worker);
     scrub.start();
     return scrub;

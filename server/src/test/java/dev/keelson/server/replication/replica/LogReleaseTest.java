@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.HardState;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.raft.LogReader;
 import dev.keelson.raft.PeerProgress;
 import dev.keelson.raft.replication.ProgressState;
 import java.util.ArrayList;
@@ -173,6 +174,21 @@ class LogReleaseTest {
     @Override
     public void release(long upToIndex) {
       released.add(upToIndex);
+    }
+
+    @Override
+    public void discard(long upToIndex) {
+      throw new AssertionError("nothing is discarded here");
+    }
+
+    @Override
+    public void roll() {
+      throw new AssertionError("nothing is rolled here");
+    }
+
+    @Override
+    public LogReader entries() {
+      throw new AssertionError("nothing is read here");
     }
 
     @Override

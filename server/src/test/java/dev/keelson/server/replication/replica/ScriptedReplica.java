@@ -7,6 +7,7 @@ import dev.keelson.raft.Entry;
 import dev.keelson.raft.HardState;
 import dev.keelson.raft.InMemoryLog;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.raft.LogReader;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.RaftConfig;
 import dev.keelson.raft.RaftNode;
@@ -180,6 +181,17 @@ final class ScriptedReplica {
     public void release(long upToIndex) {}
 
     @Override
+    public void discard(long upToIndex) {}
+
+    @Override
+    public void roll() {}
+
+    @Override
+    public LogReader entries() {
+      return log;
+    }
+
+    @Override
     public long busyNanos() {
       return diskBusyNanos;
     }
@@ -211,6 +223,11 @@ final class ScriptedReplica {
     @Override
     public boolean isWatched() {
       return watched;
+    }
+
+    @Override
+    public void replace(StoreReplacement replacement, List<Entry> entries) {
+      var _ = replacement.install(entries, _ -> {});
     }
 
     @Override
