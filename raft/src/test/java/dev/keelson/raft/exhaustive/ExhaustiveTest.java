@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.raft.RaftNode;
+import dev.keelson.raft.search.Broken;
+import dev.keelson.raft.search.Exploration;
 import dev.keelson.raft.simulation.RaftMutant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,11 +28,7 @@ class ExhaustiveTest {
   }
 
   private static void assertSafe(Scope scope, int states) {
-    var exploration = new Exploration(scope, RaftNode::restore);
-
-    exploration.run();
-
-    assertThat(exploration.size()).isEqualTo(states);
+    assertThat(Exploration.run(new CoreModel(scope, RaftNode::restore))).isEqualTo(states);
   }
 
   @ParameterizedTest
@@ -43,8 +41,10 @@ class ExhaustiveTest {
   })
   @Tag("full")
   void findsAWayToEachMistake(RaftMutant mutant, String promise) {
-    var exploration = new Exploration(new Scope(2, 1, 1), mutant);
+    var model = new CoreModel(new Scope(2, 1, 1), mutant);
 
-    assertThatThrownBy(exploration::run).isInstanceOf(Broken.class).hasMessageContaining(promise);
+    assertThatThrownBy(() -> Exploration.run(model))
+        .isInstanceOf(Broken.class)
+        .hasMessageContaining(promise);
   }
 }

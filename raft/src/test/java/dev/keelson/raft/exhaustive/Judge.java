@@ -1,6 +1,8 @@
 package dev.keelson.raft.exhaustive;
 
 import dev.keelson.raft.LogPosition;
+import dev.keelson.raft.search.Broken;
+import java.util.List;
 
 /**
  * Checks Raft's safety properties (figure 3) for any three moments that occur together. The numbers
@@ -9,7 +11,7 @@ import dev.keelson.raft.LogPosition;
 final class Judge {
   private Judge() {}
 
-  static void check(Moment[] members) {
+  static void check(List<Moment> members) {
     for (var one : members) {
       for (var other : members) {
         if (one.status().id() < other.status().id()) {
@@ -71,17 +73,17 @@ final class Judge {
     }
   }
 
-  private static void checkCopies(Moment[] members, LogPosition position) {
+  private static void checkCopies(List<Moment> members, LogPosition position) {
     int copies = 0;
     for (var member : members) {
       copies += member.holds(position) ? 1 : 0;
     }
     Broken.unless(
-        2 * copies > members.length,
+        2 * copies > members.size(),
         "I6 durability: %s is committed and on %d of %d disks",
         position,
         copies,
-        members.length);
+        members.size());
   }
 
   private static void checkLeader(Moment member, LogPosition position, long committedInTerm) {
@@ -99,7 +101,7 @@ final class Judge {
   /**
    * Checks a candidate before it wins: a member without a committed entry must not be electable.
    */
-  private static void checkCandidate(Moment[] members, Moment candidate, LogPosition position) {
+  private static void checkCandidate(List<Moment> members, Moment candidate, LogPosition position) {
     if (candidate.holds(position)) {
       return;
     }
@@ -108,7 +110,7 @@ final class Judge {
       votes += candidate.last().isAtLeastAsUpToDateAs(voter.last()) ? 1 : 0;
     }
     Broken.unless(
-        2 * votes <= members.length,
+        2 * votes <= members.size(),
         "I7 leader completeness: %d can be elected without %s, which is committed",
         candidate.status().id(),
         position);

@@ -18,6 +18,8 @@ import dev.keelson.raft.Role;
 import dev.keelson.raft.ScriptedMember;
 import dev.keelson.raft.ScriptedRandom;
 import dev.keelson.raft.SnapshotDescriptor;
+import dev.keelson.raft.search.Broken;
+import dev.keelson.raft.search.Exploration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

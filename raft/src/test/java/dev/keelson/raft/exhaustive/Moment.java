@@ -7,16 +7,8 @@ import java.util.List;
 /**
  * The state of one member between two events, whatever the others do. Two paths to the same state
  * lead to one moment.
- *
- * @param own events that need no other member, by number
- * @param sent for each other member, the events in which the last message to it arrives, by number
  */
-record Moment(
-    RaftStatus status,
-    List<LogPosition> log,
-    Chronicle chronicle,
-    List<Integer> own,
-    List<List<Integer>> sent) {
+record Moment(RaftStatus status, List<LogPosition> log, Chronicle chronicle) {
 
   boolean holds(LogPosition position) {
     int index = (int) position.index();

@@ -1,5 +1,7 @@
 package dev.keelson.raft.exhaustive;
 
+import java.util.List;
+
 /**
  * The bounds of an exploration, for all members together. Everything else is free: the order of
  * events, and which messages are lost, late or duplicated.
@@ -11,7 +13,7 @@ package dev.keelson.raft.exhaustive;
 record Scope(int elections, int commands, int restarts) {
 
   /** What remains of the scope for members in this state. */
-  Scope after(Moment[] members) {
+  Scope after(List<Moment> members) {
     int stood = 0;
     int asked = 0;
     int restarted = 0;

@@ -29,7 +29,8 @@ public class TamperedMember implements Consensus {
     transitions = part(member, "transitions", RoleTransitions.class);
   }
 
-  static <T> T part(Object whole, String name, Class<T> type) {
+  /** Reads a private field. */
+  public static <T> T part(Object whole, String name, Class<T> type) {
     try {
       return type.cast(field(whole, name).get(whole));
     } catch (IllegalAccessException e) {
@@ -37,7 +38,8 @@ public class TamperedMember implements Consensus {
     }
   }
 
-  static void change(Object whole, String name, Object part) {
+  /** Sets a private field. */
+  public static void change(Object whole, String name, Object part) {
     try {
       field(whole, name).set(whole, part);
     } catch (IllegalAccessException e) {

@@ -1,4 +1,4 @@
-package dev.keelson.raft.exhaustive;
+package dev.keelson.raft.search;
 
 import java.util.Arrays;
 
