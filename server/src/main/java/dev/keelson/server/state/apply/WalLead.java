@@ -2,9 +2,11 @@ package dev.keelson.server.state.apply;
 
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.HardState;
+import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.LogReader;
 import dev.keelson.storage.mvcc.MvccStore;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * Records in the store that it was ahead of the member's synced WAL (ADR 29). A start can then
@@ -13,6 +15,9 @@ import java.nio.ByteBuffer;
 public final class WalLead {
   private static final String NOTE = "ahead-of-wal";
   private static final int NOTE_BYTES = 3 * Long.BYTES;
+
+  /** The member had synced its WAL only up to {@code synced} when it applied {@code applied}. */
+  public record Note(long member, long applied, long synced) {}
 
   private WalLead() {}
 
@@ -37,19 +42,32 @@ public final class WalLead {
    * replaces the WAL's entries, as a snapshot does.
    */
   public static boolean explainsGap(MvccStore store, long member, LogReader wal, HardState state) {
-    var applied = store.applied();
-    if (applied.index() < wal.firstIndex()
-        || applied.term() > state.term()
-        || (applied.index() <= wal.lastIndex() && wal.termAt(applied.index()) == applied.term())) {
-      return false;
-    }
+    // Without a gap, a start does not depend on reading the record.
+    return hasGap(store.applied(), wal)
+        && explainsGap(store.applied(), read(store), member, wal, state);
+  }
+
+  /** The same decision for a store that has applied this position and holds this record. */
+  public static boolean explainsGap(
+      LogPosition applied, Optional<Note> note, long member, LogReader wal, HardState state) {
     // A snapshot brings the record of another member, and later batches outdate a record.
+    return hasGap(applied, wal)
+        && applied.term() <= state.term()
+        && note.filter(it -> it.member == member && it.applied == applied.index())
+            .filter(it -> it.synced <= wal.lastIndex())
+            .isPresent();
+  }
+
+  private static boolean hasGap(LogPosition applied, LogReader wal) {
+    return applied.index() >= wal.firstIndex()
+        && (applied.index() > wal.lastIndex() || wal.termAt(applied.index()) != applied.term());
+  }
+
+  private static Optional<Note> read(MvccStore store) {
     return store
         .getNote(NOTE)
         .map(bytes -> ByteBuffer.wrap(bytes.toArray()))
         .filter(note -> note.remaining() == NOTE_BYTES)
-        .filter(note -> note.getLong() == member && note.getLong() == applied.index())
-        .filter(note -> note.getLong() <= wal.lastIndex())
-        .isPresent();
+        .map(note -> new Note(note.getLong(), note.getLong(), note.getLong()));
   }
 }
