@@ -48,8 +48,7 @@ final class DamagedDirectory {
     lock(files.wal(), held);
     this.identity = identify();
     CorruptionMarker.read(disk, files.home())
-        .ifPresent(
-            reason -> warnings.add("the member has reported corruption: " + reason));
+        .ifPresent(reason -> warnings.add("the member has reported corruption: " + reason));
     if (hasDiverged()) {
       warnings.add(
           "the member is marked as DIVERGED, so even keys that are not listed may differ from what"

@@ -65,7 +65,7 @@ class EtcdRestartTest {
     @Override
     public Announcement announce(EtcdData data, List<Member> members) {
       answers.put(
-          id, new Answer(id, data.tableWith(members), Optional.empty(), Optional.of(data), 0));
+          id, new Answer(id, data.tableWith(members), Optional.empty(), Optional.of(data), 0, 0));
       return this;
     }
 

@@ -39,7 +39,7 @@ class ImportPlannerTest {
 
   private static Answer waiting(EtcdData data) {
     return new Answer(
-        data.self().id(), data.tableWith(MEMBERS), Optional.empty(), Optional.of(data), 0);
+        data.self().id(), data.tableWith(MEMBERS), Optional.empty(), Optional.of(data), 0, 0);
   }
 
   private static Step next(EtcdData own, Answer... answers) {
