@@ -11,6 +11,7 @@ import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.etcd.Samples;
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
+import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.EntryType;
@@ -23,10 +24,13 @@ import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.replication.transport.SnapshotSink;
 import dev.keelson.server.state.apply.MemberRegister;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.engine.EngineFactory;
+import dev.keelson.storage.mvcc.engine.MemoryEngines;
+import dev.keelson.storage.snapshot.Checkpoint;
 import dev.keelson.storage.snapshot.StateDirectory;
 import dev.keelson.storage.wal.Wal;
 import dev.keelson.storage.wal.WalConfig;
@@ -97,6 +101,9 @@ public record DirectoryFixture(Disk disk, EngineFactory engines, Path root) {
     states.put("MEMBER lost", f -> f.member().delete("member/MEMBER"));
     states.put("corrupt PEERS", f -> f.member().write("member/PEERS", "x"));
     states.put("diverged", f -> f.member().write("member/DIVERGED", "the hash differs"));
+    states.put(
+        "only member, diverged",
+        f -> f.member(started(initial("a"))).write("member/DIVERGED", "the hash differs"));
     states.put("WAL lost", f -> f.member().delete("member/wal"));
     states.put(
         "WAL lost, released without its marker",
@@ -336,6 +343,32 @@ public record DirectoryFixture(Disk disk, EngineFactory engines, Path root) {
       }
       store.commitBatch(applied);
       store.flush();
+    }
+  }
+
+  /** Sends the store of b, which has applied this position. */
+  static void sendStore(LogPosition applied, SnapshotSink sink) throws IOException {
+    var disk = new SimulatedDisk(1);
+    var peer = new DirectoryFixture(disk, new MemoryEngines(disk), Path.of("/peer"));
+    peer.store(peer.home(), RUNNING, 1, applied);
+    var state = StateDirectory.open(disk, peer.home().resolve("state"));
+    try (var store =
+            MvccStore.open(peer.engines.open(state.live()), new MvccConfig(1_000, 0, 0, 0));
+        var source =
+            Checkpoint.take(
+                store,
+                disk,
+                state.newCheckpoint(),
+                peer.engines,
+                _ ->
+                    new Configuration(
+                        0, List.of(ID, id("b"), id("c")), List.of(), List.of(), List.of()))) {
+      var manifest = source.manifest();
+      for (var at = sink.begin(id("b"), manifest.encode()); !manifest.isEnd(at); ) {
+        var chunk = source.chunk(at, 1 << 20);
+        sink.accept(chunk);
+        at = manifest.after(at, chunk.bytes().length());
+      }
     }
   }
 

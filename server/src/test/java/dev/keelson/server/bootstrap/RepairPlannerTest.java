@@ -2,6 +2,7 @@ package dev.keelson.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.machine.testing.ReadFaults;
 import dev.keelson.server.StartException;
 import dev.keelson.server.bootstrap.StartupCase.Flags;
@@ -9,10 +10,12 @@ import dev.keelson.server.bootstrap.StartupCase.Peers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class RepairPlannerTest {
@@ -49,6 +52,33 @@ class RepairPlannerTest {
           .as("read " + wrong)
           .doesNotContain("member.lost");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, true", "110, true", "130, false"})
+  void readErrorCostsTheIdOnlyAfterTwoMinutes(int seconds, boolean keepsId) throws Exception {
+    var intact = new StartupCase("member", Flags.NEW, Peers.KNOW_A);
+    var disk = intact.createDisk(root, 1);
+    var clock = new ManualClock();
+    long end = clock.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    disk.injectReads(
+        ReadFaults.of(
+            file ->
+                file.toString().endsWith(".wal")
+                    && clock.nanoTime() < end
+                    && !disk.isDirectory(root.resolve("data/member.lost")),
+            ReadFaults.Verdict.FAIL));
+
+    assertThat(intact.startAndWait(disk, root, clock) == DirectoryFixture.ID).isEqualTo(keepsId);
+  }
+
+  @Test
+  void lostStoreIsReplacedWithoutTruncatingTheWal() throws IOException {
+    var lost = new StartupCase("CURRENT lost", Flags.NO_REJOIN, Peers.OFFER_STORE);
+
+    assertThat(lost.outcome(lost.createDisk(root, 1), root, () -> {}))
+        .startsWith("starts as a ")
+        .contains("WAL up to " + DirectoryFixture.LAST_INDEX + ",");
   }
 
   @Test

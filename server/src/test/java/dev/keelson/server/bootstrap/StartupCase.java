@@ -15,9 +15,11 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.machine.testing.ManualWorker;
+import dev.keelson.machine.testing.ReadFaults;
 import dev.keelson.machine.testing.SeededRandom;
 import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.machine.testing.Survival;
+import dev.keelson.raft.LogPosition;
 import dev.keelson.server.MemberTuning;
 import dev.keelson.server.RemovedException;
 import dev.keelson.server.StartException;
@@ -25,9 +27,12 @@ import dev.keelson.server.bootstrap.StartupPlan.Decision;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.replication.transport.MemberQuery;
+import dev.keelson.server.replication.transport.SnapshotFetch;
 import dev.keelson.server.support.CloseStack;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.engine.MemoryEngines;
@@ -51,6 +56,9 @@ record StartupCase(String directory, Flags flags, Peers peers) {
   private static final String THREE =
       "--initial-cluster=a=%s,b=%s,c=%s".formatted(url("a"), url("b"), url("c"));
   private static final long ADDED_ID = 0xadd;
+
+  /** The directory of a member whose WAL cannot be read. */
+  static final String UNREADABLE = "unreadable";
 
   /** Each differs in one point from the flags of a new cluster of three. */
   enum Flags {
@@ -83,7 +91,14 @@ record StartupCase(String directory, Flags flags, Peers peers) {
     REMOVED_A,
     REPLACED_A,
     ADDED_A,
-    OTHER_CLUSTER
+    OTHER_CLUSTER,
+    // Not in the recorded table. The others are like members of 0.3.0, which offer no store.
+    OFFER_STORE,
+    OFFER_STORE_AFTER_WAL;
+
+    static Peers[] recorded() {
+      return EnumSet.range(SILENT, OTHER_CLUSTER).toArray(Peers[]::new);
+    }
   }
 
   /**
@@ -94,12 +109,18 @@ record StartupCase(String directory, Flags flags, Peers peers) {
   SimulatedDisk createDisk(Path root, long seed) throws IOException {
     var disk = new SimulatedDisk(seed);
     var fixture = new DirectoryFixture(disk, new MemoryEngines(disk), root);
-    requireNonNull(DirectoryFixture.states().get(directory)).create(fixture);
+    boolean isUnreadable = directory.equals(UNREADABLE);
+    requireNonNull(DirectoryFixture.states().get(isUnreadable ? "member" : directory))
+        .create(fixture);
     Path backup = root.resolve("backups/keelson-20261223T233005Z-48211-3f9a12c7.db");
     fixture.write(backup, new byte[0]);
     Files.createDirectories(requireNonNull(backup.getParent()));
     Files.write(backup, new byte[0]);
     disk.powerLoss(Survival.EVERYTHING); // makes the fixture durable
+    if (isUnreadable) {
+      disk.injectReads(
+          ReadFaults.of(file -> file.toString().endsWith(".wal"), ReadFaults.Verdict.FAIL));
+    }
     return disk;
   }
 
@@ -153,7 +174,15 @@ record StartupCase(String directory, Flags flags, Peers peers) {
 
   private StartupContext context(SimulatedDisk disk, Runnable usesPeers) {
     var clock = new ManualClock();
-    return context(disk, clock, new Lookup(peers, clock, usesPeers));
+    return context(disk, clock, new Lookup(peers, clock, usesPeers, false));
+  }
+
+  /** Starts the member like a server, which waits on this clock, and returns its ID. */
+  long startAndWait(SimulatedDisk disk, Path root, ManualClock clock) throws StartException {
+    var context = context(disk, clock, new Lookup(peers, clock, () -> {}, true));
+    try (var storage = StartupExecutor.open(config(root), context)) {
+      return storage.identity().memberId();
+    }
   }
 
   static StartupContext context(SimulatedDisk disk, ManualClock clock, MemberLookup lookup) {
@@ -224,7 +253,8 @@ record StartupCase(String directory, Flags flags, Peers peers) {
             : Lineage.areRelated(id, id("b")) ? "new for b" : "other");
   }
 
-  private record Lookup(Peers peers, ManualClock clock, Runnable used) implements MemberLookup {
+  private record Lookup(Peers peers, ManualClock clock, Runnable used, boolean waits)
+      implements MemberLookup {
     @Override
     public Optional<MemberTable> ask(String peerUrl, Duration timeout) {
       used.run();
@@ -235,7 +265,8 @@ record StartupCase(String directory, Flags flags, Peers peers) {
       return switch (peers) {
         case SILENT -> Optional.empty();
         case NEVER_MET_A -> Optional.of(started(INITIAL, "b", "c"));
-        case KNOW_A, ONLY_B_KNOWS_A, A_IS_RUNNING -> Optional.of(RUNNING);
+        case KNOW_A, ONLY_B_KNOWS_A, A_IS_RUNNING, OFFER_STORE, OFFER_STORE_AFTER_WAL ->
+            Optional.of(RUNNING);
         case REMOVED_A -> Optional.of(RUNNING.without(ID));
         case REPLACED_A -> Optional.of(replaced());
         case ADDED_A ->
@@ -245,6 +276,33 @@ record StartupCase(String directory, Flags flags, Peers peers) {
                     .with(new Member(ADDED_ID, "", List.of(url("a")), List.of(), false)));
         case OTHER_CLUSTER -> Optional.of(started(initial("b", "c")));
       };
+    }
+
+    @Override
+    public Optional<MemberQuery.Answer> askHealth(String peerUrl, Duration timeout) {
+      long offered = offer().index();
+      return ask(peerUrl, timeout)
+          .map(
+              table ->
+                  new MemberQuery.Answer(0, table, Optional.empty(), Optional.empty(), 0, offered));
+    }
+
+    private LogPosition offer() {
+      return switch (peers) {
+        case OFFER_STORE -> DirectoryFixture.APPLIED;
+        case OFFER_STORE_AFTER_WAL -> new LogPosition(3, 50);
+        default -> new LogPosition(0, 0);
+      };
+    }
+
+    @Override
+    public void fetch(SnapshotFetch fetch, long peer, String peerUrl) throws IOException {
+      DirectoryFixture.sendStore(offer(), fetch.sink());
+    }
+
+    @Override
+    public Optional<AutoCloseable> beginWait(ServerConfig config, NotReadyReason reason) {
+      return waits ? Optional.of(() -> {}) : Optional.empty();
     }
 
     @Override

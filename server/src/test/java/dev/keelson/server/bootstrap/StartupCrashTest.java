@@ -33,6 +33,8 @@ class StartupCrashTest {
         StartupDecisions.STARTS.stream().map(StartupDecisions.Row::example),
         Stream.of(
             new StartupCase("restored alone", Flags.NAMED_B, Peers.SILENT),
+            new StartupCase("CURRENT lost", Flags.NEW, Peers.OFFER_STORE_AFTER_WAL),
+            new StartupCase("diverged", Flags.NEW, Peers.OFFER_STORE),
             new StartupCase("missing", Flags.FORCE, Peers.SILENT),
             new StartupCase("missing", Flags.FORCE, Peers.KNOW_A),
             new StartupCase("snapshot half installed", Flags.RENAMED, Peers.SILENT),
@@ -64,7 +66,7 @@ class StartupCrashTest {
         new StartupCase(
             directories.get(random.nextInt(directories.size())),
             oneOf(random, Flags.values()),
-            oneOf(random, Peers.values()));
+            oneOf(random, Peers.recorded()));
 
     assertThat(crashEverywhere(start, seed)).isNotEmpty();
   }

@@ -94,10 +94,18 @@ final class StartupDecisions {
               "corrupt MEMBER",
               NEW,
               KNOW_A,
-              "A file is corrupt, unreadable or missing, or the store has diverged, and a majority"
-                  + " of the others is healthy",
-              "**[Repair](../operate/corruption.md)**: rename the data to `member.lost`, and"
-                  + " rejoin"),
+              "Entries, the vote or the identity are corrupt or missing, and a majority of the"
+                  + " others is healthy",
+              "**[Rejoin](../operate/corruption.md)** under a new ID, and keep the data in"
+                  + " `member.lost`"),
+          row(
+              StartupPlan.ReplaceStore.class,
+              "CURRENT lost",
+              NEW,
+              Peers.OFFER_STORE,
+              "The store is corrupt, missing or diverged, and the WAL is intact",
+              "**[Replace the store](../operate/corruption.md)** with that of a peer, and keep the"
+                  + " ID"),
           row(
               Restart.class,
               "member",
@@ -248,6 +256,14 @@ final class StartupDecisions {
                   + " (`belongs to member`, `is a copy of the data of member`)",
               "Mount the right volume, or stop the original"),
           row(
+              Refusal.READ_ERROR,
+              StartupCase.UNREADABLE,
+              NEW,
+              KNOW_A,
+              "An embedded member cannot read a file (`the error may pass`). A server retries for 2"
+                  + " minutes, and then repairs it",
+              "Check the disk, and start the member again"),
+          row(
               Refusal.REMOVED,
               "removed",
               NEW,
@@ -272,10 +288,10 @@ final class StartupDecisions {
               CAPITAL_REPLACE + ". If it is the only one, [restore](../operate/restore.md)"),
           row(
               Refusal.DIVERGED,
-              "diverged",
-              NO_REJOIN,
+              "only member, diverged",
+              NEW,
               SILENT,
-              "An earlier run found that the store is corrupt or differs from the cluster's, and no"
+              "An earlier run found that the store differs from the cluster's, and no"
                   + " repair is possible (`cannot start from the data directory`)",
               CAPITAL_REPLACE),
           row(

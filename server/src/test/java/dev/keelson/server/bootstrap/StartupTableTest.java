@@ -34,7 +34,7 @@ class StartupTableTest {
       for (var flags : Flags.recorded()) {
         var usesPeers = new AtomicBoolean(true);
         String outcome = "";
-        for (var peers : Peers.values()) {
+        for (var peers : Peers.recorded()) {
           // A start that asks no peer has the same outcome for all of them.
           if (usesPeers.getAndSet(false)) {
             outcome = start(new StartupCase(directory, flags, peers), root, usesPeers);
@@ -84,7 +84,7 @@ class StartupTableTest {
                 "    flags %s, peers %s\n"
                     .formatted(
                         list(group.getValue(), Flags.recorded().toArray()),
-                        list(group.getKey(), Peers.values())))
+                        list(group.getKey(), Peers.recorded())))
         .collect(Collectors.joining());
   }
 

@@ -67,10 +67,12 @@ final class StoreDamage {
   }
 
   /** Corrupts values that no cache holds, by a restart. */
-  static void corruptUncached(TestCluster cluster, int member, long offset) throws StartException {
+  static void corruptUncached(TestCluster cluster, int member, long offset)
+      throws StartException, InterruptedException {
     cluster.stop(member);
     corruptValues(cluster.home(member), offset);
     cluster.start(member);
+    assertThat(cluster.server(member).awaitServing()).isTrue();
   }
 
   /** While the condition holds, the member offers no store for a repair, like 0.3.0. */
