@@ -308,14 +308,14 @@ groups:
             A member may have corrupt data.
           runbook: docs/operate/runbooks.md#keelsonstatesdiffer
       - alert: KeelsonCorruptData
-        expr: keelson_disk_corrupt_copies > 0
+        expr: keelson_disk_corrupt_copies > 0 or increase(keelson_disk_repairs_total[1h]) > 0
         labels:
           severity: warning
         annotations:
           summary: "A disk of {{ $labels.instance }} has returned corrupt data"
           description: >-
-            Check the disk of {{ $labels.directory }}. The member repairs itself while a majority of
-            the others is healthy.
+            Check the disk of {{ or $labels.directory "its data directory" }}. The member repairs
+            itself if another member is intact.
           runbook: docs/operate/runbooks.md#keelsoncorruptdata
       - alert: KeelsonMemberReplaced
         expr: increase(keelson_member_replacements_total[1h]) > 0

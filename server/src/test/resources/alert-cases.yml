@@ -143,3 +143,16 @@ tests:
           - {labels: '{alertname="KeelsonQuotaRejectsCalls"}', value: 1}
           - {labels: '{alertname="KeelsonAddressNotServed"}', value: 1}
           - {labels: '{alertname="KeelsonStandbyStale"}', value: 1}
+  # A repair in place ends too soon for a scrape to see the corrupt store.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="keelson",instance="m1"}', values: 1x90}
+      - {series: 'keelson_disk_repairs_total{instance="m1",part="store"}', values: 0x5 1x84}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="KeelsonCorruptData"}', value: 1}
+      - expr: ALERTS
+        eval_time: 80m
+        exp_samples: []

@@ -1,5 +1,8 @@
 package dev.keelson.server.bootstrap;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.keelson.raft.UnreadableEntries;
 import dev.keelson.server.StartException;
 import dev.keelson.server.bootstrap.StartupPlan.Bootstrap;
 import dev.keelson.server.bootstrap.StartupPlan.CreateStore;
@@ -149,6 +152,11 @@ public final class StartupExecutor {
         throw e;
       }
       repair.storeFailed(e);
+      return Optional.empty();
+    } catch (UnreadableEntries e) {
+      if (!repair.mustReadAgain()) {
+        throw (UncheckedIOException) requireNonNull(e.getCause());
+      }
       return Optional.empty();
     } catch (StartException e) {
       // A directory that the operator made may be a link to a volume. Only a restore needs it gone.

@@ -57,7 +57,12 @@ final class StartupRepair implements AutoCloseable {
             || decision instanceof ReplaceStore
             || RepairPlanner.waits(decision)
             || (decision instanceof Refuse refused && refused.reason() == Refusal.CORRUPT);
-    if (!isFailure || hasFailedBefore) {
+    return isFailure && mustReadAgain();
+  }
+
+  /** The same after a read has failed. */
+  boolean mustReadAgain() {
+    if (hasFailedBefore) {
       return false;
     }
     log.warn("reading {} again, because it seems to be corrupt", config.identity().dataDir());

@@ -151,8 +151,8 @@ public enum Flag {
       Section.CLUSTER,
       "rejoin",
       "true",
-      "rejoin automatically with a new ID if the member's data is lost, corrupt, replaced or"
-          + " outdated"),
+      "rejoin automatically with a new ID if the member's WAL is lost or corrupt, or its data is"
+          + " replaced or outdated"),
   SHED_CLIENTS(
       Section.CLUSTER,
       "shed-clients",

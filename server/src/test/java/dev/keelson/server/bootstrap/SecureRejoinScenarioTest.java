@@ -1,6 +1,7 @@
 package dev.keelson.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.machine.net.ReservedPort;
@@ -16,6 +17,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,11 +58,17 @@ class SecureRejoinScenarioTest {
   /** Starts a member with an empty data directory. */
   private KeelsonServer start(int member, String urlOfLast, CertificateFiles certificate)
       throws ConfigException, StartException {
+    return start(member, urlOfLast, certificate, directory.resolve("start-" + ++starts));
+  }
+
+  private KeelsonServer start(
+      int member, String urlOfLast, CertificateFiles certificate, Path dataDir)
+      throws ConfigException, StartException {
     String own = member == 2 ? urlOfLast : secureUrl(member);
     return KeelsonServer.start(
         ServerConfig.of(
             "--name=m" + member,
-            "--data-dir=" + directory.resolve("start-" + ++starts),
+            "--data-dir=" + dataDir,
             "--listen-client-urls=" + clients.get(member).url(),
             "--advertise-client-urls=" + clients.get(member).url(),
             "--listen-peer-urls=" + own,
@@ -85,6 +93,33 @@ class SecureRejoinScenarioTest {
     try (var process = start(2, url, certificate)) {
       soon().until(() -> process.status().lastIndex() > 0 || healthOfLast().contains(reason));
       assertThat(process.status().lastIndex()).as("entries that it was sent").isZero();
+    }
+  }
+
+  @Test
+  @Tag("DK-repair")
+  @Tag("safety")
+  void onlyAMembersCertificateFetchesAStore() throws Exception {
+    var ca = CertificateDirectory.open(directory, Instant.now());
+    var ofMembers = ca.member("member", List.of("127.0.0.1"));
+    try (var _ = start(0, secureUrl(2), ofMembers);
+        var _ = start(1, secureUrl(2), ofMembers);
+        var client = new TestClient(clients.get(0).number())) {
+      try (var _ = start(2, secureUrl(2), ofMembers)) {
+        client.put("k", "1");
+        soon().until(() -> client.members().stream().noneMatch(one -> one.getName().isEmpty()));
+      }
+      var before = client.members();
+      Path dataDir = directory.resolve("start-3");
+      Files.writeString(dataDir.resolve("member/state/store-1/CURRENT"), "garbage");
+
+      assertThatThrownBy(() -> start(2, secureUrl(2), ca.client(), dataDir))
+          .hasMessageContainingAll("failed to fetch a store", "certificate");
+
+      try (var _ = start(2, secureUrl(2), ofMembers, dataDir)) {
+        soon().until(() -> healthOfLast().contains("\"health\":\"true\""));
+        assertThat(client.members()).isEqualTo(before);
+      }
     }
   }
 

@@ -11,8 +11,10 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.Machine;
+import dev.keelson.server.Scrape;
 import dev.keelson.server.TestClient;
 import dev.keelson.server.TestCluster;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -127,6 +129,41 @@ class StoreRepairScenarioTest {
       assertThat(cluster.client(0).put("k", "restarted")).isEqualTo(before + 2);
       assertThat(cluster.client(0).range("compared", false).getKvsList()).isEmpty();
       assertThat(catchThrowable(() -> cluster.client(0).get("key-59"))).isNull();
+    }
+  }
+
+  @Test
+  void leaderSurvivesACorruptEntryThatOnlyAFollowerNeeds() throws Exception {
+    try (var cluster = new TestCluster(directory, 3, "--election-timeout=6000").startAll()) {
+      int leader = cluster.awaitLeader();
+      int behind = (leader + 1) % 3;
+      long term = cluster.client(leader).status().getRaftTerm();
+      cluster.client(behind).put("early", "v");
+      cluster.stop(behind);
+      for (int i = 0; i < 8; i++) { // more than the WAL's cache holds
+        cluster.client(leader).put("large", "v".repeat(500_000) + i);
+      }
+      try (var files = Files.list(cluster.home(leader).resolve("wal"));
+          var segment =
+              new RandomAccessFile(
+                  files
+                      .filter(file -> file.toString().endsWith(".wal"))
+                      .sorted()
+                      .findFirst()
+                      .orElseThrow()
+                      .toFile(),
+                  "rw")) {
+        segment.seek(100_000);
+        segment.write('w');
+      }
+      cluster.start(behind);
+
+      assertThat(cluster.client(behind).get("large")).endsWith("v7");
+      assertThat(cluster.client(leader).status().getRaftTerm()).isEqualTo(term);
+      assertThat(
+              Scrape.of(cluster.clientPort(leader))
+                  .value("keelson_disk_repairs_total{part=\"wal\"}"))
+          .isOne();
     }
   }
 

@@ -130,7 +130,7 @@ final class Healing {
     boolean awaitsRepair =
         String.valueOf(refusal.getMessage())
             .matches(
-                ".*; (no other member responds|a repair requires \\d+ other|member \\S+ must"
+                ".*; (no other member responds|a rejoin requires \\d+ other|member \\S+ must"
                     + " finish).*");
     if (!hit.contains(member) || (refusal.exitCode() != START_AGAIN && !awaitsRepair)) {
       return false;

@@ -65,6 +65,9 @@ public final class ApplyLoop implements AutoCloseable {
 
   private volatile boolean stopped;
 
+  /** What the store had when it was last replaced or reopened. Only such entries may be skipped. */
+  private long appliedAtSwitch;
+
   /** The command that is being executed, and the index of one that must fail instead. */
   private @Nullable Entry executing;
 
@@ -172,6 +175,7 @@ public final class ApplyLoop implements AutoCloseable {
           var before = store.current();
           task.run();
           stopped &= store.current() == before;
+          appliedAtSwitch = store.current().applied().index();
         });
   }
 
@@ -299,6 +303,7 @@ public final class ApplyLoop implements AutoCloseable {
         }
         if (command != null && listener.prepareToFail(command)) {
           failingIndex = command.index();
+          appliedAtSwitch = store.current().applied().index();
           stopped = false;
         }
       }
@@ -307,8 +312,8 @@ public final class ApplyLoop implements AutoCloseable {
 
   /** A replacement can be ahead of the store that it replaces. */
   private void passOverApplied() {
-    long applied = store.current().applied().index();
-    int count = (int) Math.clamp(applied - backlog.getFirst().index() + 1, 0, backlog.size());
+    int count =
+        (int) Math.clamp(appliedAtSwitch - backlog.getFirst().index() + 1, 0, backlog.size());
     if (count == 0) {
       return;
     }
