@@ -54,12 +54,35 @@ enum Action {
       }),
   POWER_LOSS_IN_INSTALLATION(
       Limit.POWER_LOSS,
-      "installs a snapshot, and loses power before it resets its WAL",
-      when(m -> m.store.isAboutToInstall()),
+      "switches to another store, and loses power at once",
+      when(m -> m.store.isAboutToSwitch()),
       (m, _) -> {
+        if (m.store.isAboutToReplace()) {
+          m.reach(Departure.POWER_FAILS_AFTER_SWITCH);
+        }
         m.store.work();
         m.losePower();
       }),
+  CORRUPTION(
+      Limit.CORRUPTION,
+      "finds corruption, and continues to apply",
+      when(m -> !m.store.isCorrupt()),
+      (m, _) -> m.store.findCorruption()),
+  FAILED_READ(
+      Limit.FAILED_READ,
+      "fails to read its store, and stops applying",
+      when(m -> !m.store.isStopped() && m.scope.exposes(m.id, Limit.FAILED_READ)),
+      (m, _) -> m.store.stop()),
+  STORE_LOSS(
+      Limit.STORE_LOSS,
+      "loses power and its store",
+      when(m -> m.scope.exposes(m.id, Limit.STORE_LOSS)),
+      (m, _) -> m.loseStore()),
+  POWER_LOSS_WITH_CORRUPT_STORE(
+      Limit.POWER_LOSS,
+      "loses power, and cannot open its corrupt store",
+      when(m -> m.store.isCorrupt()),
+      (m, _) -> m.loseStore()),
   WAL_RESUMES(null, "syncs its WAL", when(m -> m.wal.isHung()), (m, _) -> m.wal.resume()),
   APPLY(null, "applies a batch", when(m -> m.store.hasWork()), (m, _) -> m.store.work());
 

@@ -50,10 +50,22 @@ final class Clients {
     switch (entry.type()) {
       case NO_OP -> pending.failOlderThan(entry.term());
       case COMMAND -> pending.complete(requestId(entry.payload()), DONE);
-      case CONFIGURATION ->
-          pending.complete(
-              requestId(ConfigurationCodec.decodeWithNote(entry.payload()).note()), DONE);
+      case CONFIGURATION -> pending.complete(changeId(entry), DONE);
     }
+  }
+
+  /** The store contains this entry already, so its result is unknown. */
+  void skipped(Entry entry) {
+    var pending = member.node().pending;
+    switch (entry.type()) {
+      case NO_OP -> {}
+      case COMMAND -> pending.fail(requestId(entry.payload()), EtcdError.TIMEOUT);
+      case CONFIGURATION -> pending.fail(changeId(entry), EtcdError.TIMEOUT);
+    }
+  }
+
+  private static long changeId(Entry change) {
+    return requestId(ConfigurationCodec.decodeWithNote(change.payload()).note());
   }
 
   static long requestId(Bytes command) {
@@ -91,6 +103,8 @@ final class Clients {
             member.reach(Departure.PUT_MAY_BE_IN_SNAPSHOT);
           }
         }
+        case Outcome.Failure<?>(var error) when error == EtcdError.TIMEOUT ->
+            member.reach(Departure.PUT_IS_IN_REPLACEMENT);
         case Outcome.Failure<?> _ -> member.history.refusedPuts.add(requestId);
       }
     }
@@ -108,9 +122,12 @@ final class Clients {
   private final class Read implements Completion<Long> {
     private final long mustSee;
     private final long firstTerm = member.status().term();
+    private final boolean needsRepair;
 
     Read(long mustSee) {
       this.mustSee = mustSee;
+      this.needsRepair =
+          member.store.isStopped() && member.store.content().position().index() < mustSee;
     }
 
     @Override
@@ -118,6 +135,9 @@ final class Clients {
       if (outcome instanceof Outcome.Success) {
         long seen = member.store.content().position().index();
         Broken.unless(seen >= mustSee, "I17: a read at entry %d misses entry %d", seen, mustSee);
+        if (needsRepair) {
+          member.reach(Departure.READ_WAITS_FOR_REPAIR);
+        }
         if (member.status().term() > firstTerm) {
           member.reach(Departure.READ_OUTLASTS_TERM);
         }

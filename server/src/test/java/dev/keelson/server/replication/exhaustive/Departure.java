@@ -19,5 +19,39 @@ enum Departure {
   /** A read succeeds in a later term than the one in which it began. */
   READ_OUTLASTS_TERM,
   /** A put waits while the store has yet to apply the first entry of a new leader. */
-  PUT_WAITS_FOR_STORE
+  PUT_WAITS_FOR_STORE,
+  /** A member that applies nothing grants a vote. */
+  VOTES_WITHOUT_STORE,
+  /** A member that applies nothing acknowledges an entry that its store lacks. */
+  ACKNOWLEDGES_WITHOUT_STORE,
+  /** A member that applies nothing is elected, and no other running one has a committed entry. */
+  LEADS_WITH_LONGEST_LOG,
+  /** A member has started on a peer's store, and no other running one has a committed entry. */
+  STARTS_WITH_LONGEST_LOG,
+  /** A read succeeds that began on a stopped store which lacked an entry. */
+  READ_WAITS_FOR_REPAIR,
+  /** A put has an unknown result, because a peer's store contains it. */
+  PUT_IS_IN_REPLACEMENT,
+  /** A peer's store is brought up to the member's own with entries of the WAL. */
+  REPLACEMENT_IS_BEHIND,
+  /** A peer's store replaces one that had applied less. */
+  REPLACEMENT_IS_AHEAD,
+  /** The peer's store even contains entries that the core has yet to pass on. */
+  REPLACEMENT_IS_AHEAD_OF_CORE,
+  /** A peer's store is not installed yet, because the WAL has not reached it. */
+  REPLACEMENT_WAITS_FOR_WAL,
+  /** A peer's store is not installed, because the WAL begins after it. */
+  REPLACEMENT_IS_REJECTED,
+  /** A leader's snapshot replaces a stopped store. */
+  SNAPSHOT_REPAIRS_STORE,
+  /** A member starts on a peer's store, and keeps the later entries of its WAL. */
+  START_KEEPS_LONGER_WAL,
+  /** A member starts on a peer's store whose last entry its WAL lacks. */
+  START_ADOPTS_LATER_STORE,
+  /** A member stays down, because its WAL begins after the peer's store. */
+  START_REJECTS_STORE,
+  /** The power fails after the decision to install a peer's store, and before the switch. */
+  POWER_FAILS_BEFORE_SWITCH,
+  /** The power fails after the switch to a peer's store, and before anything else is done. */
+  POWER_FAILS_AFTER_SWITCH
 }

@@ -19,6 +19,18 @@ sealed interface Event {
     }
   }
 
+  /**
+   * A member that needs a store has fetched this one from a peer.
+   *
+   * @param losesPower whether a start is interrupted before it switches to that store
+   */
+  record Fetches(long member, StoreContent store, boolean losesPower) implements Event {
+    @Override
+    public String toString() {
+      return "fetches a store at " + store.position() + (losesPower ? ", and loses power" : "");
+    }
+  }
+
   /** The WAL syncs nothing of this event or of later ones, until it resumes. */
   record WalHangs(Event during) implements Event {
     @Override

@@ -1,22 +1,42 @@
 package dev.keelson.server.replication.exhaustive;
 
+import static dev.keelson.server.replication.exhaustive.Departure.ACKNOWLEDGES_WITHOUT_STORE;
 import static dev.keelson.server.replication.exhaustive.Departure.APPLIES_AHEAD_OF_WAL;
 import static dev.keelson.server.replication.exhaustive.Departure.CHANGE_WAITS_FOR_WAL;
 import static dev.keelson.server.replication.exhaustive.Departure.FORWARD_IS_REFUSED;
+import static dev.keelson.server.replication.exhaustive.Departure.LEADS_WITH_LONGEST_LOG;
+import static dev.keelson.server.replication.exhaustive.Departure.POWER_FAILS_AFTER_SWITCH;
+import static dev.keelson.server.replication.exhaustive.Departure.POWER_FAILS_BEFORE_SWITCH;
+import static dev.keelson.server.replication.exhaustive.Departure.PUT_IS_IN_REPLACEMENT;
 import static dev.keelson.server.replication.exhaustive.Departure.PUT_IS_RESENT;
 import static dev.keelson.server.replication.exhaustive.Departure.PUT_MAY_BE_IN_SNAPSHOT;
 import static dev.keelson.server.replication.exhaustive.Departure.PUT_WAITS_FOR_STORE;
 import static dev.keelson.server.replication.exhaustive.Departure.READ_OUTLASTS_TERM;
+import static dev.keelson.server.replication.exhaustive.Departure.READ_WAITS_FOR_REPAIR;
+import static dev.keelson.server.replication.exhaustive.Departure.REPLACEMENT_IS_AHEAD;
+import static dev.keelson.server.replication.exhaustive.Departure.REPLACEMENT_IS_AHEAD_OF_CORE;
+import static dev.keelson.server.replication.exhaustive.Departure.REPLACEMENT_IS_BEHIND;
+import static dev.keelson.server.replication.exhaustive.Departure.REPLACEMENT_IS_REJECTED;
+import static dev.keelson.server.replication.exhaustive.Departure.REPLACEMENT_WAITS_FOR_WAL;
+import static dev.keelson.server.replication.exhaustive.Departure.SNAPSHOT_REPAIRS_STORE;
+import static dev.keelson.server.replication.exhaustive.Departure.STARTS_WITH_LONGEST_LOG;
+import static dev.keelson.server.replication.exhaustive.Departure.START_ADOPTS_LATER_STORE;
 import static dev.keelson.server.replication.exhaustive.Departure.START_FINISHES_INSTALLATION;
+import static dev.keelson.server.replication.exhaustive.Departure.START_KEEPS_LONGER_WAL;
+import static dev.keelson.server.replication.exhaustive.Departure.START_REJECTS_STORE;
 import static dev.keelson.server.replication.exhaustive.Departure.STORE_REPLACES_WAL;
+import static dev.keelson.server.replication.exhaustive.Departure.VOTES_WITHOUT_STORE;
 import static dev.keelson.server.replication.exhaustive.Limit.COMPACTION;
+import static dev.keelson.server.replication.exhaustive.Limit.CORRUPTION;
 import static dev.keelson.server.replication.exhaustive.Limit.ELECTION;
+import static dev.keelson.server.replication.exhaustive.Limit.FAILED_READ;
 import static dev.keelson.server.replication.exhaustive.Limit.HUNG_WAL;
 import static dev.keelson.server.replication.exhaustive.Limit.POWER_LOSS;
 import static dev.keelson.server.replication.exhaustive.Limit.PUT;
 import static dev.keelson.server.replication.exhaustive.Limit.READ;
 import static dev.keelson.server.replication.exhaustive.Limit.REMOVAL;
 import static dev.keelson.server.replication.exhaustive.Limit.STEP_DOWN;
+import static dev.keelson.server.replication.exhaustive.Limit.STORE_LOSS;
 import static dev.keelson.server.replication.exhaustive.Limit.TRANSFER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -57,7 +77,10 @@ class ExhaustiveReplicaTest {
   }
 
   static Stream<Arguments> scopes() {
-    return Stream.concat(smallScopes(), Tier.isExtended() ? largeScopes() : Stream.empty());
+    var small = Stream.concat(smallScopes(), smallRepairs());
+    return Tier.isExtended()
+        ? Stream.of(small, largeScopes(), largeRepairs()).flatMap(each -> each)
+        : small;
   }
 
   private static Stream<Arguments> smallScopes() {
@@ -98,6 +121,69 @@ class ExhaustiveReplicaTest {
             STORE_REPLACES_WAL));
   }
 
+  private static Stream<Arguments> smallRepairs() {
+    return Stream.of(
+        scope(
+            Scope.of(PUT, ELECTION, FAILED_READ),
+            260_858,
+            VOTES_WITHOUT_STORE,
+            ACKNOWLEDGES_WITHOUT_STORE,
+            PUT_IS_IN_REPLACEMENT,
+            REPLACEMENT_IS_BEHIND,
+            REPLACEMENT_IS_AHEAD,
+            REPLACEMENT_IS_AHEAD_OF_CORE,
+            REPLACEMENT_WAITS_FOR_WAL),
+        scope(Scope.of(PUT, READ, FAILED_READ), 59_616, READ_WAITS_FOR_REPAIR),
+        scope(
+            Scope.of(PUT, COMPACTION, FAILED_READ),
+            2_368,
+            REPLACEMENT_IS_REJECTED,
+            SNAPSHOT_REPAIRS_STORE),
+        scope(
+            Scope.of(PUT, POWER_LOSS, CORRUPTION).applyingSeparately(),
+            68_701,
+            REPLACEMENT_IS_BEHIND,
+            REPLACEMENT_IS_AHEAD),
+        scope(
+            Scope.of(PUT, HUNG_WAL, POWER_LOSS, FAILED_READ).applyingSeparately(),
+            338_709,
+            POWER_FAILS_BEFORE_SWITCH,
+            POWER_FAILS_AFTER_SWITCH,
+            STORE_REPLACES_WAL),
+        scope(
+            Scope.of(PUT, STORE_LOSS, STORE_LOSS),
+            4_639,
+            START_KEEPS_LONGER_WAL,
+            START_ADOPTS_LATER_STORE,
+            STARTS_WITH_LONGEST_LOG),
+        scope(
+            Scope.of(PUT, COMPACTION, POWER_LOSS, STORE_LOSS),
+            26_353,
+            START_REJECTS_STORE,
+            POWER_FAILS_BEFORE_SWITCH),
+        scope(
+            Scope.of(PUT, ELECTION, FAILED_READ, STORE_LOSS).withFixedVictims(),
+            698_439,
+            LEADS_WITH_LONGEST_LOG));
+  }
+
+  private static Stream<Arguments> largeRepairs() {
+    return Stream.of(
+        scope(Scope.of(PUT, ELECTION, FAILED_READ, STORE_LOSS), 4_760_965, LEADS_WITH_LONGEST_LOG),
+        scope(
+            Scope.of(PUT, ELECTION, COMPACTION, FAILED_READ),
+            1_261_848,
+            PUT_MAY_BE_IN_SNAPSHOT,
+            SNAPSHOT_REPAIRS_STORE),
+        scope(Scope.of(READ, ELECTION, FAILED_READ), 622_749, READ_WAITS_FOR_REPAIR),
+        scope(Scope.of(ELECTION, ELECTION, STORE_LOSS), 293_708, START_ADOPTS_LATER_STORE),
+        scope(
+            Scope.of(REMOVAL, HUNG_WAL, POWER_LOSS, FAILED_READ),
+            58_895,
+            CHANGE_WAITS_FOR_WAL,
+            REPLACEMENT_IS_AHEAD));
+  }
+
   private static Arguments scope(Scope scope, int states, Departure... departures) {
     return arguments(scope, states, List.of(departures));
   }
@@ -125,7 +211,9 @@ class ExhaustiveReplicaTest {
         arguments(Mutant.COUNTS_ITS_UNSYNCED_ENTRIES, Scope.of(PUT, HUNG_WAL, POWER_LOSS), "I6", 3),
         arguments(
             Mutant.COUNTS_ITSELF_AFTER_REMOVAL, Scope.of(REMOVAL, HUNG_WAL, POWER_LOSS), "I6", 3),
-        arguments(Mutant.READS_BEFORE_A_COMMIT, Scope.of(PUT, READ, ELECTION), "I17", 9));
+        arguments(Mutant.READS_BEFORE_A_COMMIT, Scope.of(PUT, READ, ELECTION), "I17", 9),
+        arguments(Mutant.EMPTIES_ITS_WAL, Scope.of(PUT, STORE_LOSS, STORE_LOSS), "I6", 5),
+        arguments(Mutant.READS_FROM_A_STOPPED_STORE, Scope.of(PUT, READ, FAILED_READ), "I17", 8));
   }
 
   @ParameterizedTest(name = "{0}")

@@ -23,18 +23,18 @@ final class Judge {
       Broken.unless(
           own.equals(applied.subList(0, own.size())), "I5: members apply different entries");
       Broken.unless(
-          !one.status().isLeader() || one.status().term() <= last.term() || holds(one.log(), last),
+          one.leads() <= last.term() || holds(one.log(), last),
           "I7: %d leads a later term without the applied entry %s",
-          one.status().id(),
+          one.id(),
           last);
       checkRefusals(one, applied);
       for (var other : members) {
         Broken.unless(
-            one.status().id() >= other.status().id()
+            one.id() >= other.id()
                 || Collections.disjoint(one.history().termsLed, other.history().termsLed),
             "I1: %d and %d have led the same term",
-            one.status().id(),
-            other.status().id());
+            one.id(),
+            other.id());
       }
     }
     var configuration = StoreContent.configurationAfter(applied);
@@ -54,7 +54,9 @@ final class Judge {
     return longest;
   }
 
-  /** An entry before the start of the log is in the flushed store. */
+  /**
+   * An entry before the start of the log is in the flushed store, or in any that may replace it.
+   */
   static boolean holds(LogReader log, LogPosition position) {
     long index = position.index();
     return index < log.firstIndex() - 1

@@ -11,7 +11,10 @@ enum Limit {
   COMPACTION,
   REMOVAL,
   HUNG_WAL,
-  POWER_LOSS;
+  POWER_LOSS,
+  CORRUPTION,
+  FAILED_READ,
+  STORE_LOSS;
 
   private static final int BITS = 4;
 

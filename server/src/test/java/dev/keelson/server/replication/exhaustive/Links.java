@@ -35,8 +35,15 @@ final class Links implements PeerTransport {
 
   @Override
   public void send(Message message) {
-    if (message instanceof Message.ForwardRejected) {
-      member.reach(Departure.FORWARD_IS_REFUSED);
+    var store = member.store;
+    switch (message) {
+      case Message.ForwardRejected _ -> member.reach(Departure.FORWARD_IS_REFUSED);
+      case Message.VoteResponse vote when vote.granted() && store.isStopped() ->
+          member.reach(Departure.VOTES_WITHOUT_STORE);
+      case Message.AppendAccepted accepted
+          when store.isStopped() && accepted.matchIndex() > store.content().position().index() ->
+          member.reach(Departure.ACKNOWLEDGES_WITHOUT_STORE);
+      default -> {}
     }
     send(new Packet(message, Optional.empty()));
   }

@@ -6,9 +6,11 @@ import dev.keelson.raft.RaftStatus;
 import dev.keelson.raft.search.Broken;
 import dev.keelson.server.state.apply.WalLead;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** One member across its restarts: a {@link Node} with a WAL, a store, links and clients. */
 final class Member {
@@ -21,33 +23,46 @@ final class Member {
   final Links links = new Links(this);
   final Clients clients = new Clients(this);
   final History history = new History();
+  final Scope scope;
 
   private final Mutant mutant;
   private final Consumer<Departure> reached;
   private final Set<Message> readRequests = new HashSet<>();
   private boolean appliesSeparately;
   private long spent;
-  private Node node;
+  private boolean hasStartedOnPeersStore;
 
-  Member(long id, Mutant mutant, Consumer<Departure> reached) {
+  /** Null while the member is down, because it cannot open its store. */
+  private @Nullable Node node;
+
+  Member(long id, Scope scope, Mutant mutant, Consumer<Departure> reached) {
     this.id = id;
+    this.scope = scope;
     this.mutant = mutant;
     this.reached = reached;
     this.node = new Node(this, mutant.cores, 0);
   }
 
   /** Ends the preparation. Only later events count toward the scope. */
-  void enter(Scope scope) {
+  void enterScope() {
     appliesSeparately = scope.appliesSeparately();
     spent = 0;
   }
 
   Node node() {
-    return node;
+    return Objects.requireNonNull(node);
+  }
+
+  boolean runs() {
+    return node != null;
+  }
+
+  boolean hasStartedOnPeersStore() {
+    return hasStartedOnPeersStore;
   }
 
   RaftStatus status() {
-    return node.inbox.status();
+    return node().inbox.status();
   }
 
   /** A count for each {@link Limit}. */
@@ -60,6 +75,9 @@ final class Member {
   }
 
   void handle(Event event) {
+    if (!runs() && !(event instanceof Event.Fetches)) {
+      return;
+    }
     switch (event) {
       case Event.Acts(var action, var argument) -> {
         spent += action.limit == null ? 0 : action.limit.one();
@@ -67,6 +85,15 @@ final class Member {
         settle();
       }
       case Event.Receives(var packet) -> receive(packet);
+      case Event.Fetches(_, var fetched, var losesPower) -> {
+        var repair = new Repair(this, fetched);
+        if (runs()) {
+          node().inbox.repairs().offer(repair);
+        } else {
+          startOn(repair, losesPower);
+        }
+        settle();
+      }
       case Event.WalHangs(var during) -> {
         wal.hang();
         handle(during);
@@ -77,6 +104,24 @@ final class Member {
         }
       }
     }
+  }
+
+  /** A power loss after the switch needs no event, because it would only delay the start. */
+  private void startOn(Repair repair, boolean losesPower) {
+    if (!repair.prepareWal()) {
+      return;
+    }
+    if (losesPower) {
+      spent += Limit.POWER_LOSS.one();
+      reach(Departure.POWER_FAILS_BEFORE_SWITCH);
+      return;
+    }
+    if (mutant == Mutant.EMPTIES_ITS_WAL) {
+      wal.markInstallation(repair.position());
+    }
+    store.switchTo(repair.fetched);
+    hasStartedOnPeersStore = true;
+    restart();
   }
 
   private void receive(Packet packet) {
@@ -90,7 +135,7 @@ final class Member {
       return;
     }
     long term = status().term();
-    node.inbox.onMessage(message);
+    node().inbox.onMessage(message);
     settle();
     if (message instanceof Message.TimeoutNow && status().term() > Math.max(term, message.term())) {
       spent += Limit.ELECTION.one();
@@ -99,15 +144,18 @@ final class Member {
 
   /** Runs the replica, the WAL and the store until none of them can continue. */
   private void settle() {
+    if (!runs()) {
+      return;
+    }
     int rounds = 0;
     do {
       Broken.unless(++rounds < MAX_ROUNDS, "%d never comes to rest", id);
-      node.round();
+      node().round();
       mutant.afterRound.accept(this);
       if (status().isLeader()) {
         history.termsLed.add(status().term());
       }
-    } while (wal.sync() || applyAtOnce() || node.hasWork());
+    } while (wal.sync() || applyAtOnce() || node().hasWork());
     links.endEvent();
     noteWaits();
   }
@@ -123,7 +171,7 @@ final class Member {
   private void noteWaits() {
     var applied = store.content().position();
     long commit = status().commitIndex();
-    if (applied.index() >= commit) {
+    if (applied.index() >= commit || store.isStopped()) {
       return;
     }
     if (!store.hasWork()) {
@@ -131,7 +179,7 @@ final class Member {
         reach(Departure.CHANGE_WAITS_FOR_WAL);
       }
     } else if (wal.readable().termAt(commit) > applied.term()
-        && node.pending.size() > 0
+        && node().pending.size() > 0
         && links.hasForwardBefore(status().term())) {
       reach(Departure.PUT_WAITS_FOR_STORE);
     }
@@ -144,7 +192,7 @@ final class Member {
     Broken.unless(index >= atLeastIndex, "DU-trunc: %d has no snapshot of %d", id, atLeastIndex);
     var arrival = new Message.SnapshotArrived(id, peer, term, content.descriptor());
     links.send(new Packet(arrival, Optional.of(content)));
-    node.inbox.snapshotShipped(peer, index, true);
+    node().inbox.snapshotShipped(peer, index, true);
   }
 
   long compactableIndex() {
@@ -156,7 +204,16 @@ final class Member {
     wal.release(compactableIndex());
   }
 
+  void loseStore() {
+    wal.losePower();
+    store.lose();
+    node = null;
+  }
+
   void losePower() {
+    if (store.isAboutToReplace()) {
+      reach(Departure.POWER_FAILS_BEFORE_SWITCH);
+    }
     wal.losePower();
     store.losePower();
     restart();
@@ -173,11 +230,14 @@ final class Member {
       reach(Departure.START_FINISHES_INSTALLATION);
       wal.resetTo(applied);
     }
+    wal.clearMarker();
     Broken.unless(
         applied.index() >= wal.synced().firstIndex() - 1 && Judge.holds(wal.synced(), applied),
         "DU-apply: %d cannot start, because its WAL does not continue from %s",
         id,
         applied);
-    node = new Node(this, mutant.cores, Limit.POWER_LOSS.countIn(spent));
+    node =
+        new Node(
+            this, mutant.cores, Limit.POWER_LOSS.countIn(spent) + Limit.STORE_LOSS.countIn(spent));
   }
 }

@@ -20,11 +20,23 @@ final class ModelStore implements StateMachine {
 
   private record Install(StoreContent snapshot) implements Task {}
 
+  private record Replace(StoreContent fetched, List<Entry> entries) implements Task {}
+
+  private enum Condition {
+    INTACT,
+    CORRUPT,
+    STOPPED
+  }
+
   private final Member member;
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
   private StoreContent content = StoreContent.EMPTY;
   private StoreContent flushed = StoreContent.EMPTY;
   private Optional<StoreContent> received = Optional.empty();
+  private Condition condition = Condition.INTACT;
+
+  /** How many of the next entries a replacement contains already. */
+  private int known;
 
   ModelStore(Member member) {
     this.member = member;
@@ -46,11 +58,47 @@ final class ModelStore implements StateMachine {
     content = flushed;
     received = Optional.empty();
     tasks.clear();
+    known = 0;
   }
 
-  /** Like {@code IncomingSnapshots}, refuses a snapshot while another waits for installation. */
+  void findCorruption() {
+    condition = Condition.CORRUPT;
+  }
+
+  void stop() {
+    condition = Condition.STOPPED;
+  }
+
+  boolean isCorrupt() {
+    return condition != Condition.INTACT;
+  }
+
+  @Override
+  public boolean isStopped() {
+    return condition == Condition.STOPPED;
+  }
+
+  void lose() {
+    flushed = StoreContent.EMPTY;
+    losePower();
+    stop();
+  }
+
+  /** Atomically and durably. */
+  void switchTo(StoreContent next) {
+    change(next);
+    flush();
+    condition = Condition.INTACT;
+    known = 0;
+  }
+
+  /** Like {@code IncomingSnapshots}, takes one store at a time, from the leader or for a repair. */
+  boolean isBusy() {
+    return received.isPresent() || isAboutToReplace();
+  }
+
   boolean receive(StoreContent snapshot) {
-    if (received.isPresent()) {
+    if (isBusy()) {
       return false;
     }
     received = Optional.of(snapshot);
@@ -74,46 +122,111 @@ final class ModelStore implements StateMachine {
 
   @Override
   public void replace(StoreReplacement replacement, List<Entry> entries) {
-    throw new UnsupportedOperationException("no scope repairs a store");
+    tasks.add(new Replace(((Repair) replacement).fetched, List.copyOf(entries)));
+  }
+
+  /** A stopped store keeps the entries, and does only the tasks that replace it. */
+  private Optional<Task> next() {
+    return tasks.stream().filter(task -> !(isStopped() && task instanceof Apply)).findFirst();
   }
 
   boolean hasWork() {
-    return !tasks.isEmpty();
+    return next().isPresent();
   }
 
-  boolean isAboutToInstall() {
-    return tasks.peek() instanceof Install;
+  boolean isAboutToSwitch() {
+    return next().filter(task -> !(task instanceof Apply)).isPresent();
   }
 
-  /** Does the oldest task, and reports it as {@code ApplyStage} does. */
+  boolean isAboutToReplace() {
+    return tasks.stream().anyMatch(Replace.class::isInstance);
+  }
+
+  /** Does the next task, and reports it as {@code ApplyStage} does. */
   void work() {
-    switch (tasks.removeFirst()) {
-      case Apply(var entries) -> applyBatch(entries);
+    var task = next().orElseThrow();
+    tasks.remove(task);
+    switch (task) {
+      case Apply(var entries) -> applyBatch(skipKnown(entries));
+      case Replace(var fetched, var entries) -> replaceWith(fetched, entries);
       case Install(var snapshot) -> {
+        if (isStopped()) {
+          member.reach(Departure.SNAPSHOT_REPAIRS_STORE);
+        }
+        tasks.clear();
         member.wal.markInstallation(snapshot.position());
-        change(snapshot);
-        flush();
+        switchTo(snapshot);
         received = Optional.empty();
         member.node().inbox.snapshotInstalled(snapshot.descriptor());
       }
     }
   }
 
+  private void replaceWith(StoreContent fetched, List<Entry> entries) {
+    int applied = content.entries().size();
+    var missing = entries.stream().filter(entry -> entry.index() <= applied).toList();
+    var next = append(fetched, missing);
+    int lead = next.entries().size() - applied;
+    Broken.unless(
+        lead >= 0, "I8: a store at %d is replaced by one at %s", applied, next.position());
+    checkDurable(next.entries().getLast());
+    // Reloading the leases demotes the lessor, and only the first entry of a term promotes it.
+    Broken.unless(
+        lead == 0 || !member.status().isLeader() || member.status().term() > next.position().term(),
+        "L13: %d skips entries of its own term, and continues to lead",
+        member.id);
+    if (!missing.isEmpty()) {
+      member.reach(Departure.REPLACEMENT_IS_BEHIND);
+    } else if (lead > 0) {
+      member.reach(Departure.REPLACEMENT_IS_AHEAD);
+    }
+    int skipped = known + lead;
+    switchTo(next);
+    known = skipped;
+    if (known > waitingEntries()) {
+      member.reach(Departure.REPLACEMENT_IS_AHEAD_OF_CORE);
+    }
+    member.node().offerHeld();
+  }
+
+  private int waitingEntries() {
+    return tasks.stream().mapToInt(task -> ((Apply) task).entries.size()).sum();
+  }
+
+  private List<Entry> skipKnown(List<Entry> batch) {
+    int count = Math.min(known, batch.size());
+    for (var entry : batch.subList(0, count)) {
+      Broken.unless(
+          entry.equals(content.entries().get(content.entries().size() - known--)),
+          "I5: the store skips %s, but contains another entry",
+          entry.position());
+      member.clients.skipped(entry);
+      member.node().inbox.applied(entry.index());
+    }
+    return batch.subList(count, batch.size());
+  }
+
   private void applyBatch(List<Entry> batch) {
-    var entries = new ArrayList<>(content.entries());
+    if (!batch.isEmpty()) {
+      change(append(content, batch));
+      batch.forEach(member.clients::applied);
+      member.node().inbox.applied(content.entries().size());
+    }
+  }
+
+  private StoreContent append(StoreContent store, List<Entry> batch) {
+    var entries = new ArrayList<>(store.entries());
     for (var entry : batch) {
       checkNext(entries, entry);
       entries.add(entry);
     }
-    var note = content.note();
+    var note = store.note();
     long synced = member.status().durableIndex();
     if (synced < entries.size()) {
       member.reach(Departure.APPLIES_AHEAD_OF_WAL);
       note = Optional.of(new WalLead.Note(member.id, entries.size(), synced));
     }
-    change(new StoreContent(List.copyOf(entries), note));
-    batch.forEach(member.clients::applied);
-    member.node().inbox.applied(entries.size());
+    return new StoreContent(List.copyOf(entries), note);
   }
 
   private void checkNext(List<Entry> applied, Entry next) {
@@ -122,12 +235,7 @@ final class ModelStore implements StateMachine {
         "I16: %s is applied after entry %d",
         next.position(),
         applied.size());
-    Broken.unless(
-        next.term() <= member.wal.hardState().term()
-            && (next.type() != EntryType.CONFIGURATION
-                || Judge.holds(member.wal.synced(), next.position())),
-        "I14: %s is applied before its term or its membership change is durable",
-        next.position());
+    checkDurable(next);
     for (var earlier : applied) {
       Broken.unless(
           next.type() != EntryType.COMMAND || !earlier.payload().equals(next.payload()),
@@ -135,6 +243,15 @@ final class ModelStore implements StateMachine {
           earlier.position(),
           next.position());
     }
+  }
+
+  private void checkDurable(Entry next) {
+    Broken.unless(
+        next.term() <= member.wal.hardState().term()
+            && (next.type() != EntryType.CONFIGURATION
+                || Judge.holds(member.wal.synced(), next.position())),
+        "I14: %s is applied before its term or its membership change is durable",
+        next.position());
   }
 
   private void change(StoreContent next) {

@@ -85,13 +85,19 @@ final class ModelWal implements ReplicaLog {
     sync();
     readable.resetTo(position);
     synced.resetTo(position);
-    hardState = new HardState(hardState.term(), hardState.votedFor(), position.index());
-    installMarker = Optional.empty();
+    long term = Math.max(hardState.term(), position.term());
+    long vote = term == hardState.term() ? hardState.votedFor() : 0;
+    hardState = new HardState(term, vote, position.index());
+    clearMarker();
   }
 
   /** Like {@code InstallMarker}, lasts from the installation of a snapshot to the reset. */
   void markInstallation(LogPosition position) {
     installMarker = Optional.of(position);
+  }
+
+  void clearMarker() {
+    installMarker = Optional.empty();
   }
 
   boolean isMarked(LogPosition position) {

@@ -13,8 +13,6 @@ import dev.keelson.raft.role.TamperedMember;
 import dev.keelson.raft.simulation.RaftMutant;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import org.junit.platform.commons.support.ReflectionSupport;
 
 /** A deliberate bug: another core, or a change to the replica's private state after each round. */
 @SuppressWarnings("ImmutableEnumChecker") // functions without state
@@ -26,7 +24,10 @@ enum Mutant {
   COUNTS_ITS_UNSYNCED_ENTRIES(RaftMutant.BELIEVES_ITS_DISK),
   READS_BEFORE_A_COMMIT(RaftMutant.READS_IN_ANY_TERM),
   COUNTS_ITSELF_AFTER_REMOVAL(RaftMutant.COUNTS_ITSELF_THOUGH_GONE),
-  RESENDS_ON_COMMIT(RaftNode::restore, Mutant::resendOnCommit);
+  RESENDS_ON_COMMIT(RaftNode::restore, Mutant::resendOnCommit),
+  READS_FROM_A_STOPPED_STORE(RaftNode::restore, Mutant::readFromStoppedStore),
+  /** A start on a peer's store resets the WAL to it, even if the WAL continues it. */
+  EMPTIES_ITS_WAL(RaftNode::restore);
 
   final Consensus.Factory cores;
   final Consumer<Member> afterRound;
@@ -52,8 +53,8 @@ enum Mutant {
   }
 
   private static void resendOlderThan(Member member, long term) {
-    call(held(member), "termApplied", term);
-    call(member.node().loop, "offerHeld");
+    Internals.call(held(member), "termApplied", term);
+    member.node().offerHeld();
   }
 
   private static void forgetSnapshots(Member member) {
@@ -66,13 +67,12 @@ enum Mutant {
     return TamperedMember.part(member.node().loop, "held", Object.class);
   }
 
-  private static void call(Object target, String name, Object... arguments) {
-    var method =
-        Stream.of(target.getClass().getDeclaredMethods())
-            .filter(each -> each.getName().equals(name))
-            .findAny()
-            .orElseThrow();
-    ReflectionSupport.invokeMethod(method, target, arguments);
+  /** Serves each read whose index is committed, whether or not a stopped store has applied it. */
+  private static void readFromStoppedStore(Member member) {
+    if (member.store.isStopped()) {
+      var reads = TamperedMember.part(member.node().loop, "reads", Object.class);
+      Internals.call(reads, "applied", member.status().commitIndex());
+    }
   }
 
   /** A leader treats a proposal that was forwarded in an earlier term as one of its own term. */

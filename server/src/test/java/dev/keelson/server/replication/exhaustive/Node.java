@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The production classes of one member, from a start to a power loss. Their clock stands still. */
 final class Node {
   private static final ReplicaLimits LIMITS = ReplicaLimits.of(100, 1_000);
+  private static final long ONE_PUT_BYTES = 9;
   private static final Clock STOPPED = () -> 0;
 
   final PendingProposals pending = new PendingProposals(LIMITS.maxPendingProposals(), STOPPED);
@@ -42,7 +43,7 @@ final class Node {
     var base = member.store.content().descriptor();
     var core =
         cores.restore(
-            RaftConfig.defaults(member.id, LIMITS.electionTicks(), 1),
+            config(member),
             new RestoredState(member.wal.hardState(), base, base.position().index()),
             member.wal.readable(),
             new FixedRandom(1_000 * restarts));
@@ -71,6 +72,26 @@ final class Node {
               throw cause instanceof RuntimeException e ? e : new IllegalStateException(cause);
             });
     loop.start();
+  }
+
+  /** In a repair, one put fills the apply window, so that a peer's store can be ahead of it. */
+  private static RaftConfig config(Member member) {
+    var usual = RaftConfig.defaults(member.id, LIMITS.electionTicks(), 1);
+    return new RaftConfig(
+        usual.id(),
+        usual.electionTicks(),
+        usual.heartbeatTicks(),
+        usual.maxAppendBytes(),
+        usual.maxInflightAppends(),
+        usual.maxInflightBytes(),
+        usual.maxUncommittedBytes(),
+        member.scope.hasRepairs() ? ONE_PUT_BYTES : usual.maxApplyBytes(),
+        usual.maxPendingReads());
+  }
+
+  /** As the next tick does. */
+  void offerHeld() {
+    Internals.call(loop, "offerHeld");
   }
 
   void round() {

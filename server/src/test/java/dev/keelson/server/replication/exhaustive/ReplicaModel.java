@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -38,6 +40,7 @@ final class ReplicaModel implements Model<Member, Event, View> {
           "PendingProposals.failed",
           "PendingReads.byDeadline",
           "Read.firstTerm",
+          "Read.needsRepair",
           "ReplicaInbox.appliedWakes",
           "ReplicaInbox.hasHadLeader",
           "ReplicaInbox.limits",
@@ -71,7 +74,8 @@ final class ReplicaModel implements Model<Member, Event, View> {
 
   /** Records the events of an undisturbed election, which each start repeats. */
   private void electFirstLeader() {
-    var members = LongStream.of(1, 2, 3).mapToObj(id -> new Member(id, mutant, _ -> {})).toList();
+    var members =
+        LongStream.of(1, 2, 3).mapToObj(id -> new Member(id, scope, mutant, _ -> {})).toList();
     prepare(members.getFirst(), new Event.Acts(Action.ELECTION, 0));
     var delivered = new HashSet<Packet>();
     for (int before = -1; before < delivered.size(); ) {
@@ -100,9 +104,9 @@ final class ReplicaModel implements Model<Member, Event, View> {
 
   @Override
   public Member start(long id) {
-    var member = new Member(id, mutant, reached::add);
+    var member = new Member(id, scope, mutant, reached::add);
     preparation.getOrDefault(id, List.of()).forEach(member::handle);
-    member.enter(scope);
+    member.enterScope();
     return member;
   }
 
@@ -114,8 +118,8 @@ final class ReplicaModel implements Model<Member, Event, View> {
 
   @Override
   public IntBuffer fingerprint(Member member) {
-    return fingerprints.of(
-        member.wal.syncedSequence(), member, new Held(member.node().heldMessages()));
+    var held = new Held(member.runs() ? member.node().heldMessages() : Set.of());
+    return fingerprints.of(member.wal.syncedSequence(), member, held);
   }
 
   @Override
@@ -125,6 +129,9 @@ final class ReplicaModel implements Model<Member, Event, View> {
 
   @Override
   public List<Event> ownEvents(Member member) {
+    if (!member.runs()) {
+      return List.of();
+    }
     var events = new ArrayList<Event>();
     for (var action : Action.values()) {
       action.arguments.apply(member).forEach(each -> offer(new Event.Acts(action, each), events));
@@ -136,7 +143,26 @@ final class ReplicaModel implements Model<Member, Event, View> {
   public List<Event> arrivals(Member sender, long receiver) {
     var events = new ArrayList<Event>();
     sender.links.to(receiver).forEach(packet -> offer(new Event.Receives(packet), events));
+    if (scope.hasRepairs() && receiver != sender.id) {
+      for (var store : storesOf(sender)) {
+        events.add(new Event.Fetches(receiver, store, false));
+        events.add(new Event.Fetches(receiver, store, true));
+      }
+    }
     return events;
+  }
+
+  /** A fetch takes time, so it can deliver any earlier state of the peer's store. */
+  private static Set<StoreContent> storesOf(Member peer) {
+    var stores = new LinkedHashSet<StoreContent>();
+    var applied = peer.history.applied();
+    for (int count = 1; count <= applied.size(); count++) {
+      stores.add(new StoreContent(List.copyOf(applied.subList(0, count)), Optional.empty()));
+    }
+    if (peer.store.content().note().isPresent()) {
+      stores.add(peer.store.content());
+    }
+    return stores;
   }
 
   /** Adds the event, and its variant in which the WAL begins to hang. */
@@ -157,7 +183,14 @@ final class ReplicaModel implements Model<Member, Event, View> {
   @Override
   public Predicate<Event> allowed(List<View> members) {
     long spent = spent(members);
-    return event -> scope.allows(event, spent);
+    return event ->
+        scope.allows(event, spent)
+            && (!(event instanceof Event.Fetches fetches) || isPossible(fetches, members));
+  }
+
+  private static boolean isPossible(Event.Fetches fetches, List<View> members) {
+    var store = members.get((int) fetches.member() - 1).store();
+    return fetches.losesPower() ? store.isLost() : store.needsRepair();
   }
 
   private static long spent(List<View> members) {
@@ -176,6 +209,26 @@ final class ReplicaModel implements Model<Member, Event, View> {
   @Override
   public void check(List<View> members) {
     Judge.check(members);
+    if (scope.hasRepairs()) {
+      noteLongestLog(members);
+    }
+  }
+
+  /** Looks for a committed entry that only a member without a store of its own can pass on. */
+  private void noteLongestLog(List<View> members) {
+    var last = Judge.longestApplied(members).getLast().position();
+    var running = members.stream().filter(member -> !member.store().isLost()).toList();
+    var holders = running.stream().filter(member -> Judge.holds(member.log(), last)).toList();
+    if (running.size() < 2 || holders.size() != 1) {
+      return;
+    }
+    var only = holders.getFirst();
+    if (only.store().isStopped() && only.leads() > last.term()) {
+      reached.add(Departure.LEADS_WITH_LONGEST_LOG);
+    }
+    if (only.store().isFromPeer() && only.history().applied().size() < last.index()) {
+      reached.add(Departure.STARTS_WITH_LONGEST_LOG);
+    }
   }
 
   @Override
