@@ -149,6 +149,11 @@ record PodVolume(Disk disk, Path dataDir, Pods pods) {
 
   /** Makes the prepared cluster current. Until the rename, no other pod knows of it. */
   void commitStaging() throws IOException {
+    var volumes = DataDirectory.linksAndMounts(disk, home());
+    if (!volumes.isEmpty()) {
+      throw new IOException(
+          volumes.getFirst() + " is a link or a mount point: mount one volume at " + dataDir);
+    }
     moveDataAside();
     mark(ADDRESS, List.of(address()));
     disk.deleteTree(home()); // at most a lock file

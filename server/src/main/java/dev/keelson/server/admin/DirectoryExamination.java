@@ -298,7 +298,6 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
               stage,
               wasRestored,
               peers);
-      var aside = observer.directory().movedAside();
       var found = new ArrayList<Finding>();
       stored.log().flatMap(StoppedLog::damage).ifPresent(cause -> found.add(oldWalRecord(cause)));
       if (exclusion.filter(Exclusion::isRemovalByRecovery).isPresent()) {
@@ -309,14 +308,7 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
                 "may hold acknowledged writes that a forced recovery has lost",
                 "Keep a copy, and compare it with the recovered member by `keelson recover`."));
       }
-      if (!aside.isEmpty()) {
-        found.add(
-            new Finding(
-                Level.NOTE,
-                dataDir,
-                "holds data from before the member was replaced: " + String.join(", ", aside),
-                "Delete it when you no longer need it."));
-      }
+      found.addAll(formerData());
       return new DirectoryExamination(found, Optional.of(member));
     }
 
@@ -326,6 +318,37 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
           dataDir,
           "has a corrupt WAL record that its store already contains: " + cause.getMessage(),
           "Check the disk. The member drops the record when it starts.");
+    }
+
+    private List<Finding> formerData() throws IOException {
+      var directory = observer.directory();
+      var aside = new ArrayList<String>();
+      var volumes = new ArrayList<String>();
+      for (Path copy : directory.movedAside()) {
+        aside.add(directory.root().relativize(copy).toString());
+        // Releases up to 0.3.0 moved these aside with the data.
+        DataDirectory.linksAndMounts(directory.disk(), copy)
+            .forEach(v -> volumes.add(v.toString()));
+      }
+      if (!volumes.isEmpty()) {
+        return List.of(
+            new Finding(
+                Level.WARNING,
+                dataDir,
+                "has a link or a mount point in its former data: " + String.join(", ", volumes),
+                "The current files are not on that volume, and mounting it at its old path would"
+                    + " hide them. While the member is stopped, move the former files off the"
+                    + " volume and the current files onto it. Then move the link or the mount back"
+                    + " to its old path."));
+      }
+      return aside.isEmpty()
+          ? List.of()
+          : List.of(
+              new Finding(
+                  Level.NOTE,
+                  dataDir,
+                  "holds data from before the member was replaced: " + String.join(", ", aside),
+                  "Delete it when you no longer need it."));
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.keelson.server.admin;
 import dev.keelson.etcd.store.EtcdStore;
 import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.machine.disk.Disk;
+import dev.keelson.machine.disk.StoredFiles;
 import dev.keelson.machine.disk.SystemEntries;
 import dev.keelson.server.backup.BackupDirectory;
 import dev.keelson.server.backup.BackupPlace;
@@ -110,6 +111,14 @@ public final class SnapshotRestore {
     this.disk = tools.disk();
     this.bump = bump;
     this.config = config;
+    var volumes =
+        DataDirectory.linksAndMounts(disk, config.identity().dataDir().resolve(DataDirectory.HOME));
+    if (!volumes.isEmpty()) {
+      throw new RestoreException(
+          volumes.getFirst()
+              + " is a link or a mount point, which a restore cannot keep: restore into an empty"
+              + " directory, and pass the volumes as --data-dir and --wal-dir");
+    }
     requireEmpty(config.identity().dataDir(), "data-dir");
     if (config.identity().walDir().isPresent()) {
       requireEmpty(config.identity().walDir().get(), "wal-dir");
@@ -283,7 +292,7 @@ public final class SnapshotRestore {
   }
 
   private void requireEmpty(Path directory, String flag) throws IOException {
-    if (Files.exists(directory) && !Files.isDirectory(directory)) {
+    if (StoredFiles.exists(directory) && !StoredFiles.isDirectory(directory)) {
       throw new RestoreException("%s \"%s\" is not a directory".formatted(flag, directory));
     }
     List<String> found = entries(directory);

@@ -85,6 +85,7 @@ public final class StartupExecutor {
     this.homeExisted = context.disk().exists(directory.home());
     if (observer.state() instanceof Empty) {
       observer.lockHome(); // reports a second process or a missing permission before any wait
+      directory.finishMove();
     }
   }
 

@@ -43,7 +43,7 @@ public record CorruptData(
         needsOperator(directory),
         CorruptionMarker.keptCopies(directory).size(),
         storeBytes(directory),
-        directory.disk().usableBytes(directory.root()));
+        directory.disk().usableBytes(directory.store()));
   }
 
   private static OptionalLong walBase(DataDirectory directory, EngineFactory engines, WalConfig wal)

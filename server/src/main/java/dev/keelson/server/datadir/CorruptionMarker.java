@@ -38,8 +38,7 @@ public final class CorruptionMarker {
   /** The directories that rejoins after corruption have left. */
   public static List<Path> keptCopies(DataDirectory directory) throws IOException {
     var copies = new ArrayList<Path>();
-    for (String name : directory.movedAside()) {
-      Path copy = directory.root().resolve(name);
+    for (Path copy : directory.movedAside()) {
       if (MarkerFile.CORRUPT.exists(directory.disk(), copy)) {
         copies.add(copy);
       }

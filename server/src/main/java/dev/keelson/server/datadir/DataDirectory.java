@@ -2,7 +2,6 @@ package dev.keelson.server.datadir;
 
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
-import dev.keelson.machine.disk.SystemEntries;
 import dev.keelson.server.datadir.DirectoryState.Empty;
 import dev.keelson.server.datadir.DirectoryState.Etcd;
 import dev.keelson.server.datadir.DirectoryState.EtcdOriginalOnly;
@@ -17,6 +16,7 @@ import dev.keelson.server.datadir.DirectoryState.WalState;
 import dev.keelson.storage.wal.LogFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -43,7 +43,6 @@ public record DataDirectory(Disk disk, Path root, Path home, Path wal) {
 
   private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
   private static final String FORCED_WITH_DATA = "on existing data";
-  private static final String MOVED_ASIDE = HOME + ".lost";
 
   /** Finds the layout of a data directory, which need not exist. */
   public static DataDirectory of(Disk disk, Path root, Optional<Path> walDir) throws IOException {
@@ -85,6 +84,9 @@ public record DataDirectory(Disk disk, Path root, Path home, Path wal) {
 
   /** Classifies the directory. Changes nothing, and takes no lock. */
   public DirectoryState inspect() throws IOException {
+    if (MarkerFile.MOVING.exists(disk, home)) {
+      return new Empty(); // a start completes the move first
+    }
     if (MarkerFile.MEMBER.exists(disk, home)) {
       return inspectMember();
     }
@@ -105,9 +107,8 @@ public record DataDirectory(Disk disk, Path root, Path home, Path wal) {
               root, "is not a complete data directory: the file MEMBER is missing"));
     }
     var other =
-        disk.list(home).stream()
-            .filter(name -> !MarkerFile.precedesMember(name) && !SystemEntries.contains(name))
-            .findFirst();
+        new DataMove(this)
+            .remainingNames().stream().filter(name -> !MarkerFile.precedesMember(name)).findFirst();
     if (hasSeparateWal() && LogFiles.exist(disk, wal)) {
       return new WalOnly(other.isEmpty());
     }
@@ -175,43 +176,40 @@ public record DataDirectory(Disk disk, Path root, Path home, Path wal) {
     return MarkerFile.WAL_CREATED.exists(disk, home) ? WalState.LOST : WalState.NOT_CREATED;
   }
 
-  /** The names of the directories that {@link #moveAside} and earlier releases have left. */
-  public List<String> movedAside() throws IOException {
-    return disk.list(root).stream()
-        .filter(name -> name.matches(HOME + "\\.(lost|refused)(\\.\\d+)?"))
-        .toList();
+  /** The directories that {@link #moveAside} and earlier releases have left, on all volumes. */
+  public List<Path> movedAside() throws IOException {
+    return new DataMove(this).copies();
+  }
+
+  /** The links and mount points at or in a member's directory, which a rename would take along. */
+  public static List<Path> linksAndMounts(Disk disk, Path home) throws IOException {
+    var found = new ArrayList<Path>();
+    for (Path path : List.of(home, home.resolve(WAL), home.resolve(STORE), home.resolve("snap"))) {
+      if (disk.isLinkOrMount(path)) {
+        found.add(path);
+      }
+    }
+    return found;
   }
 
   /**
-   * Leaves the data directory without a member. Only an operator deletes the data. Can be
-   * interrupted and run again.
+   * Leaves the data directory without a member, and each file on its volume. Only an operator
+   * deletes the data. Can be interrupted and run again.
    */
   public void moveAside() throws IOException {
-    boolean hasMember =
-        MarkerFile.MEMBER.exists(disk, home) || MarkerFile.CORRUPT.exists(disk, home);
-    if (hasMember) {
-      DataDirectoryLock.requireFree(disk, home.resolve(DataDirectoryLock.FILE_NAME));
-    }
-    if (hasSeparateWal() && LogFiles.exist(disk, wal)) {
-      LogFiles.putAside(disk, wal);
-      log.warn("renamed this member's former WAL to *.lost in {}", wal);
-    }
-    if (hasMember) {
-      Path aside = root.resolve(MOVED_ASIDE);
-      for (int number = 2; disk.exists(aside); number++) {
-        aside = root.resolve(MOVED_ASIDE + "." + number);
-      }
-      disk.rename(home, aside);
-      disk.syncDirectory(root);
-      log.warn(
-          "moved this member's former data to {}: delete it after the member has rejoined", aside);
-    }
+    new DataMove(this).run();
+  }
+
+  /** Completes an interrupted {@link #moveAside}. Requires the lock of the member's directory. */
+  public void finishMove() throws IOException {
+    new DataMove(this).finish();
   }
 
   /** Undoes the lock of an empty directory, which would keep a restore from using it. */
   public void deleteIfOnlyLocked() {
     try {
-      if (disk.list(home).equals(List.of(DataDirectoryLock.FILE_NAME))) {
+      if (disk.list(home).equals(List.of(DataDirectoryLock.FILE_NAME))
+          && !disk.isLinkOrMount(home)) {
         disk.deleteTree(home);
       }
     } catch (IOException e) {

@@ -27,6 +27,8 @@ enum MarkerFile {
   WAL_ELSEWHERE("MEMBER.log-elsewhere"),
   /** See {@link PeerIncarnations}. */
   PEERS("PEERS"),
+  /** See {@link DataMove}. */
+  MOVING("MOVING"),
   /** See {@link InstallMarker}. */
   INSTALLING("INSTALLING"),
   /** The store is corrupt or differs from the cluster's. Holds the reason, without a checksum. */

@@ -216,6 +216,23 @@ class RejoinScenarioTest {
     }
   }
 
+  @Test
+  void rejoinKeepsALinkedWalOnItsVolume() throws StartException, IOException {
+    try (var cluster = cluster()) {
+      cluster.stop(2);
+      Path link = cluster.home(2).resolve("wal");
+      Path volume = Files.move(link, directory.resolve("volume"));
+      Files.createSymbolicLink(link, volume);
+      Files.writeString(cluster.home(2).resolve("MEMBER"), "corrupt");
+
+      rejoins(cluster);
+
+      assertThat(link).isSymbolicLink();
+      assertThat(volume).isDirectoryContaining("glob:**.wal");
+      assertThat(volume.resolve("member.lost")).isDirectoryContaining("glob:**.wal");
+    }
+  }
+
   /** Its data without the matching WAL does not show what it had promised. */
   private static void rejoins(TestCluster cluster) throws StartException {
     long lost = idOf(cluster, 0, 2);

@@ -25,6 +25,11 @@ public interface Disk {
   /** False only if the file is missing. Any other error is thrown. */
   boolean exists(Path path) throws IOException;
 
+  /** Whether the name is a symbolic link, or a volume is mounted there. */
+  default boolean isLinkOrMount(Path path) throws IOException {
+    return false;
+  }
+
   /** The names in a directory, ascending; empty if there is no such directory. */
   List<String> list(Path directory) throws IOException;
 

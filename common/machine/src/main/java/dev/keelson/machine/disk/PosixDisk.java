@@ -9,6 +9,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
@@ -58,6 +59,13 @@ public final class PosixDisk implements Disk {
   @Override
   public boolean exists(Path path) throws IOException {
     return StoredFiles.exists(path);
+  }
+
+  @Override
+  public boolean isLinkOrMount(Path path) throws IOException {
+    var own = StoredFiles.attributes(path, LinkOption.NOFOLLOW_LINKS);
+    return own.filter(BasicFileAttributes::isSymbolicLink).isPresent()
+        || MountPoints.contains(path);
   }
 
   @Override

@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class PosixDiskTest {
@@ -86,6 +88,15 @@ class PosixDiskTest {
         .isNotInstanceOf(Disk.ReadException.class);
     assertThatThrownBy(() -> disk.open(directory, Mode.WRITE))
         .isNotInstanceOf(Disk.ReadException.class);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void linksAndMountPointsAreRecognized() throws IOException {
+    assertThat(disk.isLinkOrMount(Path.of("/proc"))).isTrue();
+    assertThat(disk.isLinkOrMount(Files.createSymbolicLink(file, Path.of("none")))).isTrue();
+    assertThat(disk.isLinkOrMount(directory)).isFalse();
+    assertThat(disk.isLinkOrMount(directory.resolve("none"))).isFalse();
   }
 
   @Test

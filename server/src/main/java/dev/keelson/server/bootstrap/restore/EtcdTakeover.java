@@ -58,7 +58,28 @@ public final class EtcdTakeover {
     new EtcdTakeover(tools, config, companions).run();
   }
 
+  /** Keelson's files would be on another volume, and the next boot would mount over them. */
+  private void requireNoVolumes() throws IOException {
+    Path wal = home.resolve(DataDirectory.WAL);
+    boolean hasOwnWal =
+        DataDirectory.of(disk, config.identity().dataDir(), config.identity().walDir())
+            .hasSeparateWal();
+    for (Path volume : DataDirectory.linksAndMounts(disk, home)) {
+      if (!volume.equals(wal) || !hasOwnWal) {
+        throw new RestoreException(
+            "cannot import etcd's data: %s is a link or a mount point, and the import renames %s; %s"
+                .formatted(
+                    volume,
+                    home,
+                    volume.equals(wal)
+                        ? "set --wal-dir to an empty directory outside it"
+                        : "use a --data-dir in which 'member' is a plain directory"));
+      }
+    }
+  }
+
   private void run() throws IOException {
+    requireNoVolumes();
     Path database = EtcdMember.database(home);
     try (var from = EtcdStore.open(database)) {
       var etcd = EtcdMember.open(disk, home, from);

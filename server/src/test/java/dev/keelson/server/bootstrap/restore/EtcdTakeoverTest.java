@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
 class EtcdTakeoverTest {
@@ -36,9 +38,11 @@ class EtcdTakeoverTest {
 
   @TempDir private Path folder;
 
-  private static void takeOver(Path dataDir) throws IOException {
+  private static void takeOver(Path dataDir, String... flags) throws IOException {
     try {
-      var config = ServerConfig.of("--data-dir=" + dataDir, "--bcrypt-cost=4");
+      var all =
+          Stream.concat(Stream.of("--data-dir=" + dataDir, "--bcrypt-cost=4"), Stream.of(flags));
+      var config = ServerConfig.of(all.toArray(String[]::new));
       StartupExecutor.open(
               config,
               Machine.own(config).startupContext((_, _) -> Optional.empty(), MemberEvents.NONE))
@@ -68,6 +72,30 @@ class EtcdTakeoverTest {
                 .toList());
     assertThat(contents(dataDir.resolve("member.etcd"))).isEqualTo(before);
     assertThat(dataDir.toFile().list()).containsExactlyInAnyOrder("member", "member.etcd");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"member", "member/snap", "member/wal"})
+  void linkThatTheImportWouldMoveIsRefusedByName(String name) throws IOException {
+    Path dataDir = Samples.directory(SAMPLE, folder);
+    Path link = dataDir.resolve(name);
+    Files.createSymbolicLink(link, Files.move(link, folder.resolve("volume")));
+
+    assertThatThrownBy(() -> takeOver(dataDir)).hasMessageContaining(link + " is a link");
+
+    assertThat(dataDir.toFile().list()).containsExactly("member");
+  }
+
+  @Test
+  void linkedWalIsImportedIfTheNewWalHasItsOwnDirectory() throws IOException {
+    Path dataDir = Samples.directory(SAMPLE, folder);
+    Path link = dataDir.resolve("member/wal");
+    Files.createSymbolicLink(link, Files.move(link, folder.resolve("volume")));
+
+    takeOver(dataDir, "--wal-dir=" + folder.resolve("wal"));
+
+    assertThat(folder.resolve("wal")).isDirectoryContaining("glob:**.wal");
+    assertThat(dataDir.resolve("member.etcd/wal")).isSymbolicLink();
   }
 
   private static String comparable(String line) {

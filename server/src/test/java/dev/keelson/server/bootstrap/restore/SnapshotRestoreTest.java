@@ -68,6 +68,14 @@ class SnapshotRestoreTest {
     assertThat(restored.revision()).isEqualTo(found.revision());
   }
 
+  @Test
+  void linkInTheDataDirectoryIsRefusedByName() throws IOException {
+    Path link = Files.createDirectories(dataDir.resolve("member")).resolve("wal");
+    Files.createSymbolicLink(link, Files.createDirectory(folder.resolve("volume")));
+
+    assertThatThrownBy(() -> restore(whole(file))).hasMessageStartingWith(link + " is a link");
+  }
+
   /** The deletion of the last key was the last change, and a compaction has removed it. */
   @ParameterizedTest
   @CsvSource({"tail-3.4.16, 6, 6", "tail-3.7.1, 6, 6", "bumped-3.7.1, 1021, 1020", "tiny, 3, -1"})

@@ -26,6 +26,11 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   @Override
+  public boolean isLinkOrMount(Path path) throws IOException {
+    return disk.isLinkOrMount(path);
+  }
+
+  @Override
   public List<String> list(Path directory) throws IOException {
     return disk.list(directory);
   }
