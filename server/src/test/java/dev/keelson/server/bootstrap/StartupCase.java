@@ -13,6 +13,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.machine.testing.ManualWorker;
 import dev.keelson.machine.testing.ReadFaults;
@@ -137,7 +138,29 @@ record StartupCase(String directory, Flags flags, Peers peers) {
    * @param usesPeers runs whenever the start asks for a peer
    */
   String outcome(SimulatedDisk disk, Path root, Runnable usesPeers) throws IOException {
-    try (var storage = StartupExecutor.open(config(root), context(disk, usesPeers))) {
+    return outcome(disk, root, context(disk, usesPeers));
+  }
+
+  /** The same, if the member reaches the disk through this view, and may wait for a repair. */
+  String outcome(SimulatedDisk disk, Disk view, Path root) throws IOException {
+    var clock = new ManualClock();
+    var usual = context(disk, clock, new Lookup(peers, clock, () -> {}, true));
+    return outcome(
+        disk,
+        root,
+        new StartupContext(
+            usual.tuning(),
+            usual.clock(),
+            usual.random(),
+            usual.workers(),
+            view,
+            usual.engines(),
+            usual.lookup(),
+            usual.events()));
+  }
+
+  private String outcome(SimulatedDisk disk, Path root, StartupContext context) throws IOException {
+    try (var storage = StartupExecutor.open(config(root), context)) {
       Path home = storage.directory().home();
       var files = new TreeSet<>(disk.list(root.resolve("data")));
       files.addAll(disk.list(home));
