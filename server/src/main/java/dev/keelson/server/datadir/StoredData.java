@@ -138,6 +138,11 @@ public final class StoredData implements AutoCloseable {
         && log.map(wal -> wal.termAt(applied.index())).orElse(0L) == applied.term()) {
       return new WalCheck.Continues(base, last);
     }
+    var damage = log.flatMap(StoppedLog::damage);
+    if (damage.isPresent() && applied.index() < base.index()) { // the store lacks the corrupt part
+      unrecoverable(damage.get());
+      return new WalCheck.Unreadable(damage.get());
+    }
     unrecoverable(
         new RecoveryException(
             ("%s is incomplete: the store has applied entry %d of term %d, but the WAL holds"
