@@ -10,6 +10,7 @@ import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
 import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,7 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Damages one file of one member under load. Without an operator or a supervisor, all members must
- * end healthy and equal, with every acknowledged write. Also runs on etcd; see {@link Programs}.
+ * end healthy and equal, with every acknowledged write. A corrupt store changes no member ID. Also
+ * runs on etcd; see {@link Programs}.
  */
 @Tag("full")
 @Tag("safety")
@@ -40,6 +42,7 @@ class CorruptionOracleTest {
   private static final String TOTALS = System.getProperty("keelson.totals", "");
 
   @TempDir private static Path scratch;
+  private static Path failingReads;
 
   /** When the damage happens. */
   private enum Moment {
@@ -54,11 +57,21 @@ class CorruptionOracleTest {
     POWER_LOSS
   }
 
+  private interface Damage {
+    /** Returns the file that it has changed. */
+    Path apply(MemberProcess victim) throws IOException;
+  }
+
   private record Case(FileDamage damage, Moment moment, Random random) {
     static Case of(long seed) {
       var random = new Random(new SplittableRandom(seed).nextLong());
       var damage = oneOf(List.of(FileDamage.values()), random);
       return new Case(damage, oneOf(List.of(Moment.values()), random), random);
+    }
+
+    /** A member waits two minutes for a read error to pass. */
+    boolean fitsTier() {
+      return damage != FileDamage.READ_ERROR || Tier.isExtended() || Seeds.isPinned();
     }
 
     boolean runsOnEtcd() {
@@ -70,7 +83,7 @@ class CorruptionOracleTest {
   static LongStream seeds() {
     var seeds = Seeds.of(CorruptionOracleTest.class, 1, 20);
     return TOTALS.isEmpty()
-        ? seeds
+        ? seeds.filter(seed -> Case.of(seed).fitsTier())
         : LongStream.iterate(seeds.findFirst().orElseThrow(), seed -> seed + 1)
             .filter(seed -> Case.of(seed).runsOnEtcd())
             .limit(Long.getLong("keelson.cases", 1));
@@ -78,9 +91,7 @@ class CorruptionOracleTest {
 
   @BeforeAll
   static void compileLibrary() throws IOException, InterruptedException {
-    Files.writeString(scratch.resolve("reads.c"), FileDamage.FAILING_READS);
-    var compiler = new ProcessBuilder("cc", "-shared", "-fPIC", "-o", "reads.so", "reads.c");
-    assertThat(compiler.directory(scratch.toFile()).start().waitFor()).isZero();
+    failingReads = FileDamage.compileFailingReads(scratch);
     assertThat(Unsynced.library(scratch)).contains(scratch.resolve("machine.so"));
   }
 
@@ -101,6 +112,7 @@ class CorruptionOracleTest {
             Path name = victim.spec().dataDir().relativize(file);
             applied.set("seed %d: %s of %s, %s".formatted(seed, test.damage, name, test.moment));
             System.out.println(applied);
+            return file;
           });
     } catch (AssertionError e) {
       if (TOTALS.isEmpty() || "".equals(applied.get())) {
@@ -137,11 +149,11 @@ class CorruptionOracleTest {
                   .getLast();
           byte[] content = Files.readAllBytes(segment);
           content[new String(content, StandardCharsets.ISO_8859_1).lastIndexOf("damage")] ^= 1;
-          Files.write(segment, content);
+          return Files.write(segment, content);
         });
   }
 
-  private static void run(Moment moment, boolean onLeader, ThrowingConsumer<MemberProcess> damage) {
+  private static void run(Moment moment, boolean onLeader, Damage damage) {
     var flags = new ArrayList<>(List.of("--snapshot-count=100"));
     if (!Programs.isEtcd() || !External.REFERENCE_ETCD.equals(External.ETCD)) {
       flags.add("--snapshot-catchup-entries=10"); // Debian's etcd 3.4 lacks the flag
@@ -158,6 +170,8 @@ class CorruptionOracleTest {
           cluster.members().forEach(prepare);
           cluster.startAll();
           var victim = onLeader ? Clusters.awaitLeader(cluster) : Clusters.follower(cluster);
+          var ids = StoreCheck.memberIds(cluster);
+          var file = new AtomicReference<Path>();
           var writers = Writers.start(cluster.endpoints(), 1, "damage", 200);
           try (writers) {
             writers.awaitMore(250);
@@ -170,7 +184,7 @@ class CorruptionOracleTest {
                   for (var disk : disks) {
                     disk.lose();
                   }
-                  damage.accept(member);
+                  file.set(damage.apply(member));
                 });
             writers.awaitMore(20);
           }
@@ -179,10 +193,10 @@ class CorruptionOracleTest {
               .endpoints()
               .forEach(endpoint -> StoreCheck.everyAckIsThere(endpoint, writers.acks()));
           StoreCheck.hashesAgree(cluster);
-          for (var member : cluster.members()) {
-            boolean wasRepaired = Files.exists(member.spec().dataDir().resolve("member.lost"));
-            assertThat(!wasRepaired || member.equals(victim)).as("the damage has spread").isTrue();
+          if (!String.valueOf(file.get()).contains("/member/state/")) {
+            ids.remove(victim); // it may have lost entries or its vote
           }
+          assertThat(StoreCheck.memberIds(cluster)).containsAllEntriesOf(ids);
         },
         flags.toArray(String[]::new));
   }
@@ -193,7 +207,7 @@ class CorruptionOracleTest {
     if (Programs.isEtcd()) {
       return new Program.Etcd(External.REFERENCE_ETCD);
     }
-    var setup = new StringBuilder("export LD_PRELOAD=" + scratch.resolve("reads.so"));
+    var setup = new StringBuilder("export LD_PRELOAD=" + failingReads);
     if (moment == Moment.POWER_LOSS) {
       Path data = Files.createDirectories(member.spec().dataDir());
       disks.add(Unsynced.of(data, Path.of(data + ".unsynced")));
@@ -264,7 +278,7 @@ class CorruptionOracleTest {
   private static void awaitHealthy(ProcessCluster cluster, MemberProcess victim) {
     int from = victim.logText().length();
     await()
-        .atMost(Clusters.PATIENCE)
+        .atMost(Clusters.PATIENCE.plus(FileDamage.LASTING))
         .until(
             () ->
                 Programs.isEtcd()

@@ -1,5 +1,6 @@
 package dev.keelson.system.processes;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,7 +34,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A member refuses damaged or foreign data with a clear message, and destroys none. */
+/**
+ * A member refuses foreign data, and corrupt data that it cannot repair, with a clear message. It
+ * destroys neither.
+ */
 @Tag("full")
 @Tag("safety")
 class DamagedDataTest {
@@ -123,10 +127,7 @@ class DamagedDataTest {
           member.kill();
           Path segment = lastSegment(member);
           // Includes any record of the commit index, which may follow the last put.
-          int end = (int) endOfData(segment);
-          for (int at = end - 1_000; at < end; at += Integer.BYTES) {
-            writeInt(segment, at, -1);
-          }
+          garble(segment, endOfData(segment));
           assertDamaged(cluster, member.spec(), segment.getFileName().toString());
 
           member.respecify(member.spec().withFlags("--force-new-cluster"));
@@ -191,7 +192,8 @@ class DamagedDataTest {
           }
           member.kill();
           Path segment = lastSegment(member);
-          int middle = (int) (endOfData(segment) / 2);
+          // A flipped bit in the header of a record would be corrected.
+          int middle = new String(readBytes(segment), ISO_8859_1).indexOf("value 100");
           int before = readInt(segment, middle);
           writeInt(segment, middle, before ^ 0x0010_0000);
 
@@ -204,12 +206,31 @@ class DamagedDataTest {
         });
   }
 
+  @Test
+  void theOnlyMemberStartsDespiteACorruptRecordThatItsStoreContains() {
+    Clusters.patient(
+        1,
+        cluster -> {
+          MemberProcess member = cluster.member(0);
+          put(member, "a", "1".repeat(20_000));
+          put(member, "b", "2");
+          member.stop();
+          Path segment = lastSegment(member);
+          writeInt(segment, endOfData(segment) / 2, -1);
+
+          cluster.startAll();
+
+          assertThat(get(member, "a")).isEqualTo("1".repeat(20_000));
+          assertThat(get(member, "b")).isEqualTo("2");
+        });
+  }
+
   /**
-   * The procedure of docs/operate/change-members.md, "Replace", for each kind of file. The other
-   * members serve meanwhile, and the new member has every acknowledged write.
+   * Lost entries need the procedure of docs/operate/change-members.md, "Replace". The other members
+   * keep serving, and the new member has every acknowledged write.
    */
   @Test
-  void aMemberWithADamagedDiskIsRemovedWipedAndAddedAgain() {
+  void withoutRejoinLostEntriesNeedAnOperatorButACorruptStoreDoesNot() {
     Clusters.patient(
         3,
         cluster -> {
@@ -221,8 +242,7 @@ class DamagedDataTest {
             long id = idOf(cluster, victim);
             victim.kill();
             Path segment = lastSegment(victim);
-            int middle = (int) (endOfData(segment) / 2);
-            writeInt(segment, middle, readInt(segment, middle) ^ 0x0100_0000);
+            garble(segment, endOfData(segment));
             assertDamaged(cluster, victim.spec(), segment.getFileName().toString(), "offset");
 
             repair(cluster, victim, id);
@@ -230,13 +250,11 @@ class DamagedDataTest {
             writers.awaitMore(200);
             id = idOf(cluster, victim);
             victim.stop();
-            Path table = firstTable(victim);
-            cutInHalf(table);
-            assertDamaged(
-                cluster, victim.spec(), table.getFileName().toString(), "replace the member");
+            cutInHalf(firstTable(victim));
+            cluster.startAll();
 
-            repair(cluster, victim, id);
-
+            assertThat(idOf(cluster, victim)).isEqualTo(id);
+            assertThat(victim.logText()).contains("replaced the store with that of a peer");
             writers.awaitMore(200);
           }
           StoreCheck.everyAckIsThere(victim.endpoint(), writers.acks());
@@ -393,8 +411,18 @@ class DamagedDataTest {
 
   /** The offset after the last byte that is not zero: segments are allocated in advance. */
   private static long endOfData(Path file) {
+    return FileDamage.endOf(readBytes(file));
+  }
+
+  private static void garble(Path file, long end) {
+    for (long at = end - 1_000; at < end; at += Integer.BYTES) {
+      writeInt(file, at, -1);
+    }
+  }
+
+  private static byte[] readBytes(Path file) {
     try {
-      return FileDamage.endOf(Files.readAllBytes(file));
+      return Files.readAllBytes(file);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

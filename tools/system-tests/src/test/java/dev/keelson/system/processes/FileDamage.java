@@ -1,5 +1,7 @@
 package dev.keelson.system.processes;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -7,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.Random;
 
 /** What a disk can do to a file. */
@@ -16,11 +19,14 @@ enum FileDamage {
   GARBLED_SECTOR,
   TRUNCATION,
   DELETION,
-  /** Needs {@link #FAILING_READS}, and lasts until the file is written again. */
+  /** Needs {@link #compileFailingReads}, and lasts until the file is written again. */
   READ_ERROR;
 
+  /** A member treats a read error as corruption after this time. */
+  static final Duration LASTING = Duration.ofMinutes(2);
+
   /** A library that fails the reads of every file whose modification time is 1. */
-  static final String FAILING_READS =
+  private static final String FAILING_READS =
       """
       #include <errno.h>
       #include <sys/stat.h>
@@ -37,6 +43,14 @@ enum FileDamage {
       """;
 
   private static final int SECTOR_BYTES = 512;
+
+  /** Returns the library to preload for {@link #READ_ERROR}. */
+  static Path compileFailingReads(Path directory) throws IOException, InterruptedException {
+    Files.writeString(directory.resolve("reads.c"), FAILING_READS);
+    var compiler = new ProcessBuilder("cc", "-shared", "-fPIC", "-o", "reads.so", "reads.c");
+    assertThat(compiler.directory(directory.toFile()).start().waitFor()).isZero();
+    return directory.resolve("reads.so");
+  }
 
   /** Hits the written part of the file, and in half of the cases its end. */
   void apply(Path path, Random random) throws IOException {

@@ -9,6 +9,7 @@ import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.conformance.store.Keys;
 import dev.keelson.conformance.store.Store;
+import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,6 +74,17 @@ final class StoreCheck {
     } finally {
       stores.forEach(Store::close);
     }
+  }
+
+  /** The ID under which each member serves. */
+  static Map<MemberProcess, Long> memberIds(ProcessCluster cluster) {
+    var ids = new HashMap<MemberProcess, Long>();
+    for (var member : cluster.members()) {
+      try (var store = Store.connect(member.endpoint())) {
+        ids.put(member, Clusters.answered(store::status).getHeader().getMemberId());
+      }
+    }
+    return ids;
   }
 
   private static Map<String, KeyValue> readAll(String endpoint) {
