@@ -151,6 +151,11 @@ class ExhaustiveReplicaTest {
             POWER_FAILS_AFTER_SWITCH,
             STORE_REPLACES_WAL),
         scope(
+            Scope.of(REMOVAL, HUNG_WAL, POWER_LOSS, FAILED_READ),
+            58_895,
+            CHANGE_WAITS_FOR_WAL,
+            REPLACEMENT_IS_AHEAD),
+        scope(
             Scope.of(PUT, STORE_LOSS, STORE_LOSS),
             4_639,
             START_KEEPS_LONGER_WAL,
@@ -176,12 +181,7 @@ class ExhaustiveReplicaTest {
             PUT_MAY_BE_IN_SNAPSHOT,
             SNAPSHOT_REPAIRS_STORE),
         scope(Scope.of(READ, ELECTION, FAILED_READ), 622_749, READ_WAITS_FOR_REPAIR),
-        scope(Scope.of(ELECTION, ELECTION, STORE_LOSS), 293_708, START_ADOPTS_LATER_STORE),
-        scope(
-            Scope.of(REMOVAL, HUNG_WAL, POWER_LOSS, FAILED_READ),
-            58_895,
-            CHANGE_WAITS_FOR_WAL,
-            REPLACEMENT_IS_AHEAD));
+        scope(Scope.of(ELECTION, ELECTION, STORE_LOSS), 293_708, START_ADOPTS_LATER_STORE));
   }
 
   private static Arguments scope(Scope scope, int states, Departure... departures) {
