@@ -20,7 +20,6 @@ import dev.keelson.storage.mvcc.engine.EngineException;
 import dev.keelson.storage.snapshot.SnapshotException;
 import dev.keelson.storage.snapshot.StateDirectory;
 import dev.keelson.storage.wal.StoppedLog;
-import dev.keelson.storage.wal.Wal;
 import dev.keelson.storage.wal.WalConfig;
 import dev.keelson.storage.wal.WalException;
 import java.io.IOException;
@@ -238,8 +237,7 @@ public final class StoppedMember implements AutoCloseable {
 
   /** See {@link OfflineChange#removeOthers}. */
   void becomeOnlyMember(long term, long raiseRevision) throws IOException {
-    try (var wal =
-        Wal.open(directory.disk(), directory.wal(), self.walIdentity(), WalConfig.DEFAULT)) {
+    try (var wal = log.openForWriting(applied)) {
       if (isAhead) {
         wal.resetTo(applied);
       }
