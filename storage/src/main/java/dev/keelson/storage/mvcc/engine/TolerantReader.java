@@ -3,6 +3,7 @@ package dev.keelson.storage.mvcc.engine;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.keelson.machine.disk.Disk;
+import dev.keelson.machine.disk.PinnedDirectory;
 import dev.keelson.machine.disk.PosixDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,7 +28,6 @@ import org.rocksdb.RocksIterator;
  * through symbolic links in a temporary directory. Confined to one thread.
  */
 public final class TolerantReader implements EngineReader, AutoCloseable {
-  private static final String CURRENT = "CURRENT";
   private static final int MAX_OPEN_FILES = 256;
 
   private final DBOptions options;
@@ -75,16 +75,17 @@ public final class TolerantReader implements EngineReader, AutoCloseable {
     var manifest = manifestOf(disk, files);
     if (manifest.isPresent()) {
       disk.symlink(files.directory().resolve(manifest.get()), scratch.resolve(manifest.get()));
-      try (var current = disk.open(scratch.resolve(CURRENT), Disk.Mode.CREATE)) {
+      try (var current = disk.open(scratch.resolve(RocksManifest.CURRENT), Disk.Mode.CREATE)) {
         current.write(US_ASCII.encode(manifest.get() + "\n"), 0);
       }
     }
     var reader = new TolerantReader(intactOnly);
     var used = tables; // a crash leaves incomplete files, which the manifest does not name
-    try {
+    try (var pinned = PinnedDirectory.open(scratch)) {
+      new RocksManifest(pinned).requireKnownTypes();
       var live = reader.open(scratch).getLiveFilesMetaData();
       used = live.stream().map(file -> file.fileName().substring(1)).sorted().toList();
-    } catch (RocksDBException e) {
+    } catch (RocksDBException | EngineException e) {
       String cause = manifest.isPresent() ? String.valueOf(e.getMessage()) : "it is missing";
       reader.problems.add(
           "failed to read the MANIFEST in %s: %s"
@@ -103,7 +104,8 @@ public final class TolerantReader implements EngineReader, AutoCloseable {
   private static Optional<String> manifestOf(Disk disk, TableFiles files) {
     var all = files.names("MANIFEST-[0-9]+").reversed();
     var text = ByteBuffer.allocate(64);
-    try (var current = disk.open(files.directory().resolve(CURRENT), Disk.Mode.READ)) {
+    try (var current =
+        disk.open(files.directory().resolve(RocksManifest.CURRENT), Disk.Mode.READ)) {
       current.read(text, 0);
     } catch (IOException e) {
       return all.stream().findFirst();
