@@ -10,6 +10,7 @@ import dev.keelson.server.admin.DirectoryRestore;
 import dev.keelson.server.admin.Salvage;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.support.ShellCommand;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.BufferedOutputStream;
@@ -81,7 +82,8 @@ final class SnapshotSalvageCommand implements LocalCommand {
     Path file = RawText.path(words.getLast());
     try {
       var tools = Machine.own(ServerConfig.of("--data-dir=" + words.getFirst())).storage();
-      Path folder = folderOf(file, source);
+      Path folder =
+          folderOf(file, DataDirectory.of(tools.disk(), source.dataDir(), source.walDir()));
       Path scratch = Files.createTempDirectory(folder, "keelson-salvage-");
       try (var salvage = Salvage.of(tools, source, scratch)) {
         requireKnownAuth(salvage, arguments);
@@ -111,8 +113,7 @@ final class SnapshotSalvageCommand implements LocalCommand {
   }
 
   /** Checks the target before the long read. */
-  private static Path folderOf(Path file, DirectoryRestore.Source source)
-      throws CtlException, IOException {
+  private static Path folderOf(Path file, DataDirectory source) throws CtlException, IOException {
     for (Path target : List.of(file, listOf(file))) {
       if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
         throw CtlException.failed(target + " already exists: choose another file name");
@@ -122,7 +123,8 @@ final class SnapshotSalvageCommand implements LocalCommand {
     if (!Files.isDirectory(folder)) {
       throw CtlException.failed("the directory " + folder + " does not exist");
     }
-    for (Path read : List.of(source.dataDir(), source.walDir().orElse(source.dataDir()))) {
+    // Each of them may be a link to another volume.
+    for (Path read : List.of(source.root(), source.home(), source.store(), source.wal())) {
       if (Files.exists(read) && folder.toRealPath().startsWith(read.toRealPath())) {
         throw CtlException.failed(
             "%s is inside %s, which must stay unchanged: choose another directory"

@@ -105,6 +105,24 @@ class SnapshotSalvageCommandTest {
   }
 
   @Test
+  void lostWalNeedsConsentBecauseItMayHaveEnabledAuthentication() throws Exception {
+    new PosixDisk().deleteTree(data.resolve("member/wal"));
+
+    assertThat(salvage().said()).contains("authentication disabled", "--allow-stale-state");
+    assertThat(file).doesNotExist();
+    assertThat(salvage("--allow-stale-state").said()).contains("Salvaged 2 keys");
+  }
+
+  @Test
+  void targetInALinkedWalDirectoryIsRefused() throws IOException {
+    Path wal = Files.move(data.resolve("member/wal"), folder.resolve("fast"));
+    Files.createSymbolicLink(data.resolve("member/wal"), wal);
+
+    assertThat(run("snapshot", "salvage", data.toString(), data + "/member/wal/x.db").said())
+        .contains("must stay unchanged");
+  }
+
+  @Test
   void copyOfARunningMemberIsRestoredWithAWarningButDoesNotStart() throws Exception {
     Path copy = folder.resolve("copy");
     copy(data, copy);

@@ -125,7 +125,7 @@ public final class Salvage implements AutoCloseable {
         var source = new RecordSalvage(tables, reader);
         if (source.applied().isPresent() && leadsToApplied(source.applied().get())) {
           var older = fill(source);
-          if (older.isExact()) {
+          if (older.isExact() && mayReach(older, newest)) {
             return older;
           }
         }
@@ -158,6 +158,13 @@ public final class Salvage implements AutoCloseable {
     return log.continues(from.index())
         && (from.index() >= applied.index()
             || log.read(applied.index()).stream().anyMatch(one -> one.position().equals(applied)));
+  }
+
+  /** Without a state record, only the keys show that the WAL ends before the store. */
+  private boolean mayReach(SalvagedStore older, SalvagedStore newest) {
+    long entries = log.lastIndex() - older.store().applied().index();
+    return newest.certainty().position()
+        || older.store().revision() + entries >= newest.store().revision();
   }
 
   private SalvagedStore fill(RecordSalvage source) throws IOException {
@@ -255,9 +262,11 @@ public final class Salvage implements AutoCloseable {
     }
   }
 
-  /** Whether users, roles or other settings are unreadable, or have changes that were skipped. */
+  /** Whether users, roles or other settings are unreadable, or may have skipped or lost changes. */
   public boolean hasStaleSettings() {
-    return !salvaged.certainty().settings() || replay.skippedAuth || replay.hasGap;
+    // The WAL of a copy lacks its end too, but is not corrupt.
+    boolean hasLostEntries = replay.hasGap || (lacksEntries() && !log.problems().isEmpty());
+    return !salvaged.certainty().settings() || replay.skippedAuth || hasLostEntries;
   }
 
   /** Whether the member had exactly this state at some time. */

@@ -9,6 +9,7 @@ import dev.keelson.server.Machine;
 import dev.keelson.server.admin.RandomDirectory.Shape;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.datadir.StorageEnvironment;
+import dev.keelson.server.model.StoreImage;
 import dev.keelson.server.state.apply.AuthRegister;
 import dev.keelson.storage.mvcc.KeyLosses;
 import dev.keelson.storage.mvcc.KeyRange;
@@ -34,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +126,39 @@ class SalvageOracleTest {
             });
   }
 
+  /** The keys are then those of an earlier flush than the only readable state record. */
+  @Test
+  void manifestWithoutItsEndDoesNotPassOffOlderKeys() throws Exception {
+    random = new Random(2);
+    write(new Shape(false, true, true));
+    for (int lostBytes : new int[] {1, 2_000}) {
+      var _ =
+          salvage(
+              () -> {
+                Path manifest = files("MANIFEST-.*").getLast();
+                byte[] bytes = Files.readAllBytes(manifest);
+                Files.write(manifest, Arrays.copyOf(bytes, bytes.length - lostBytes));
+                var states = tablesOf("default");
+                deleteAll(states.subList(0, states.size() - 1)); // as a later compaction does
+              });
+    }
+  }
+
+  @Test
+  void keysSurviveTheLossOfTheWalAndOfAllStateRecords() throws Exception {
+    random = new Random(1);
+    write(new Shape(false, true, true));
+
+    var _ =
+        salvage(
+            () -> {
+              deleteAll(files(SEGMENTS));
+              deleteAll(tablesOf("default"));
+            });
+
+    assertThat(StoreImage.of(folder.resolve("run/salvaged.db")).keys()).hasSize(model.keys.size());
+  }
+
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void harmlessDamageLosesNothingAndOneBitLosesLittle(long seed) throws Exception {
@@ -134,9 +169,7 @@ class SalvageOracleTest {
         List.of(
             () -> flip(isFlushed ? pick(files(SEGMENTS)) : files("SYNCED").getFirst()),
             () -> {
-              for (Path file : tablesOf("latest")) {
-                Files.delete(file);
-              }
+              deleteAll(tablesOf("latest"));
               flip(files("MEMBER").getFirst());
             },
             () -> {
@@ -257,6 +290,12 @@ class SalvageOracleTest {
         Files.write(file, bytes);
       }
       default -> flip(file);
+    }
+  }
+
+  private static void deleteAll(List<Path> files) throws IOException {
+    for (Path file : files) {
+      Files.delete(file);
     }
   }
 

@@ -111,12 +111,21 @@ public final class SalvagedStore implements AutoCloseable {
     // Without any state record, an empty result would match that of a new store.
     if (totals.equals(expected) && (certainty.position || !state.equals(StoreState.FRESH))) {
       certainty = Certainty.ALL;
-    } else if (certainty.equals(Certainty.ALL)) {
-      certainty = new Certainty(true, false, false, false);
+    } else if (certainty.equals(Certainty.ALL) || mayPrecede(state, gaps)) {
+      certainty = new Certainty(certainty.position, false, false, false);
       losses.doubtAll();
     } else {
       gaps.forEach(gap -> losses.doubt(ScanBounds.between(gap.from(), gap.to())));
     }
+  }
+
+  /**
+   * Whether the keys may be older than the state record, so that the WAL after it does not name all
+   * outdated ones. A manifest that has lost its end ignores the files with the newest records.
+   */
+  private boolean mayPrecede(StoreState state, List<ScanBounds> gaps) {
+    // The versions in a gap come from such files too.
+    return !certainty.position && (newestRevision <= state.revision() || !gaps.isEmpty());
   }
 
   /** A version never changes, so any file may supply the value that a head describes. */
