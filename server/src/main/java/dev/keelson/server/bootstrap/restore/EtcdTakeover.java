@@ -67,12 +67,11 @@ public final class EtcdTakeover {
     for (Path volume : DataDirectory.linksAndMounts(disk, home)) {
       if (!volume.equals(wal) || !hasOwnWal) {
         throw new RestoreException(
-            "cannot import etcd's data: %s is a link or a mount point, and the import renames %s; %s"
+            "cannot import etcd's data: %s is a link or a mount point; %s"
                 .formatted(
                     volume,
-                    home,
                     volume.equals(wal)
-                        ? "set --wal-dir to an empty directory outside it"
+                        ? "set --wal-dir to an empty directory outside " + home
                         : "use a --data-dir in which 'member' is a plain directory"));
       }
     }
