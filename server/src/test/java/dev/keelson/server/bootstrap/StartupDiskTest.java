@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,9 +77,15 @@ class StartupDiskTest {
   /** A service manager does not restart a member after the exit code 72. */
   @Test
   void oneFailedLookupIsNotTakenForAMissingFile() throws IOException {
-    var start = new StartupCase("member", Flags.NEW, Peers.SILENT);
-    var calls = new AtomicInteger(1);
-    for (int failing = 0; failing < calls.get(); failing++) {
+    var start = new StartupCase("only member", Flags.ALONE, Peers.SILENT);
+    var calls = new AtomicInteger();
+    var whole = start.createDisk(root, 1);
+    String usual =
+        start.outcome(whole, new BadInodes(whole, _ -> calls.incrementAndGet() < 0), root);
+    assertThat(usual).startsWith("starts");
+    int lookups = calls.get();
+
+    for (int failing = 0; failing < lookups; failing++) {
       int chosen = failing;
       calls.set(0);
       var disk = start.createDisk(root, 1);
@@ -86,9 +93,9 @@ class StartupDiskTest {
 
       assertThat(start.outcome(disk, faulty, root))
           .as("lookup " + failing)
-          .matches("(starts as a |exits with 1:).*")
-          .doesNotContain("is missing", "is corrupt", "member.lost");
-      assertThat(start.outcome(disk, root, () -> {})).startsWith("starts as a ");
+          .matches(Pattern.quote(usual) + "|exits with 1:.*")
+          .doesNotContain("is missing", "is corrupt");
+      assertThat(start.outcome(disk, root, () -> {})).isEqualTo(usual);
     }
   }
 
