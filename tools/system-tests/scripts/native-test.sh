@@ -59,7 +59,7 @@ run_part() {
         RollingUpgradeTest PrivateFilesTest ConnectionFloodTest
       ;;
     memory) java_tests system-tests LargeRequestTest MemoryLimitTest LargeDeleteTest ClientMemoryTest GreedyRequestsTest ;;
-    damage) java_tests system-tests DamagedDataTest CorruptionOracleTest ;;
+    damage) java_tests system-tests DamagedDataTest CorruptionOracleTest RepairOracleTest ;;
     migration) java_tests system-tests MigrationOracleTest RollingImageChangeTest ;;
     pods) java_tests cli PodProcessTest ReconcileProcessTest ;;
     installers) java_tests system-tests DistributionStartersTest ;;

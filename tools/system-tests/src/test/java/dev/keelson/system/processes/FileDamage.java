@@ -25,7 +25,9 @@ enum FileDamage {
   /** A member treats a read error as corruption after this time. */
   static final Duration LASTING = Duration.ofMinutes(2);
 
-  /** A library that fails the reads of every file whose modification time is 1. */
+  static final FileTime UNREADABLE = FileTime.fromMillis(1_000);
+
+  /** A library that fails the reads of every file whose modification time is 1 s. */
   private static final String FAILING_READS =
       """
       #include <errno.h>
@@ -73,7 +75,7 @@ enum FileDamage {
         }
         case TRUNCATION -> file.truncate(at);
         case DELETION -> Files.delete(path);
-        case READ_ERROR -> Files.setLastModifiedTime(path, FileTime.fromMillis(1_000));
+        case READ_ERROR -> Files.setLastModifiedTime(path, UNREADABLE);
       }
     }
   }
