@@ -199,7 +199,8 @@ public final class MemberRuntime implements AutoCloseable {
   private Optional<NotReadyReason> unhealthy() {
     boolean lags =
         health.decision().conditions().contains(Condition.STORE_BEHIND)
-            || health.decision().progress().isWalStalled();
+            || health.decision().progress().isWalStalled()
+            || doubtsStore();
     return corruption
         .reason()
         .or(health::notReady)

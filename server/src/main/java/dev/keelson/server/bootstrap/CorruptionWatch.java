@@ -57,6 +57,7 @@ public final class CorruptionWatch implements MemberEvents, AutoCloseable {
   private final MemberHealth health;
   private final Suspicion ofStore;
   private final Suspicion ofWal;
+  private final long walBaseAtStart;
   private final LongAdder storeRepairs = new LongAdder();
   private final LongAdder walRepairs = new LongAdder();
   private volatile List<Path> keptCopies = List.of();
@@ -78,6 +79,7 @@ public final class CorruptionWatch implements MemberEvents, AutoCloseable {
     this.health = health;
     this.ofStore = new Suspicion(context.clock());
     this.ofWal = new Suspicion(context.clock());
+    this.walBaseAtStart = storage.wal().base().index();
     storeRepairs.add(replacedStores);
     walRepairs.add(storage.hasDroppedWal() ? 1 : 0);
   }
@@ -90,7 +92,10 @@ public final class CorruptionWatch implements MemberEvents, AutoCloseable {
     synchronized (this) {
       parts = running;
     }
-    if (!keptCopies.isEmpty() || doubtsStore() || ofWal.cause().isPresent()) {
+    if (!keptCopies.isEmpty()
+        || doubtsStore()
+        || ofWal.cause().isPresent()
+        || running.apply().lastFailedCommand() > walBaseAtStart) {
       wakeWorker();
     }
     storage.whenCompactionFails(cause -> memberFailed("keelson-compact", cause));
@@ -159,15 +164,18 @@ public final class CorruptionWatch implements MemberEvents, AutoCloseable {
   private final class Rounds implements Round {
     private final StoreRepair store;
     private final WalRepair wal;
+    private final ApplyStage apply;
 
     Rounds(StoreRepair.Parts parts) {
       this.store = new StoreRepair(context, storage, parts, ofStore, storeRepairs, () -> !closed);
-      this.wal = new WalRepair(storage, parts.inbox().repairs(), ofWal, walRepairs);
+      this.wal = new WalRepair(storage, parts.inbox().repairs(), ofWal, walRepairs, walBaseAtStart);
+      this.apply = parts.apply();
     }
 
     @Override
     public long run() {
       try {
+        wal.dropFailedCommand(apply.lastFailedCommand());
         // The WAL may hold the only intact copy of what a doubtful store has applied.
         return ofStore
             .cause()

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -46,25 +47,32 @@ record RepairPlanner(StartupFacts facts, Refuse refusal) {
     if (!isCorrupt || facts.config().membership().forceNewCluster()) {
       return refusal;
     }
-    return error == StorageError.UNREADABLE
+    return unlessItMayPass(
+        error == StorageError.UNREADABLE,
+        () ->
+            facts.after(
+                new ReadCorruptData(),
+                data -> unlessItMayPass(data.hadReadError(), () -> repair(data))));
+  }
+
+  private StartupPlan unlessItMayPass(boolean isReadError, Supplier<StartupPlan> plan) {
+    return isReadError
         ? facts.after(
             new ReadErrorAge(),
             age ->
                 age.compareTo(Suspicion.LASTING) < 0
-                    ? Refusal.READ_ERROR.because("%s; the error may pass", cause())
-                    : repair())
-        : repair();
+                    ? Refusal.READ_ERROR.because(
+                        "%s; a read has failed, and the error may pass", cause())
+                    : plan.get())
+        : plan.get();
   }
 
-  private StartupPlan repair() {
-    return facts.after(
-        new ReadCorruptData(),
-        data ->
-            data.identity()
-                .filter(unused -> !data.needsOperator())
-                .filter(unused -> data.walBase().isPresent() || mayRejoin())
-                .map(self -> findPeers(data, self))
-                .orElse(refusal));
+  private StartupPlan repair(CorruptData data) {
+    return data.identity()
+        .filter(unused -> !data.needsOperator())
+        .filter(unused -> data.walBase().isPresent() || mayRejoin())
+        .map(self -> findPeers(data, self))
+        .orElse(refusal);
   }
 
   private boolean mayRejoin() {

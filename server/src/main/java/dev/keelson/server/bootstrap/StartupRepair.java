@@ -19,6 +19,8 @@ import dev.keelson.storage.snapshot.StateDirectory;
 import dev.keelson.storage.wal.StoppedLog;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,7 @@ import org.slf4j.LoggerFactory;
 final class StartupRepair implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StartupRepair.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
   private final ServerConfig config;
   private final StartupContext context;
@@ -39,7 +42,9 @@ final class StartupRepair implements AutoCloseable {
   private @Nullable StoreFetcher fetcher;
   private @Nullable EngineException storeFailure;
   private OptionalLong firstReadErrorNanos = OptionalLong.empty();
+  private boolean hasReadError;
   private boolean hasFailedBefore;
+  private Duration fetchBackoff = Duration.ZERO;
   private boolean mayWait;
   private String reported = "";
   private int waits;
@@ -52,6 +57,8 @@ final class StartupRepair implements AutoCloseable {
 
   /** Whether the decision follows from one failed read, and so must be made again. */
   boolean mustReadAgain(Decision decision) {
+    firstReadErrorNanos = hasReadError ? firstReadErrorNanos : OptionalLong.empty();
+    hasReadError = false;
     boolean isFailure =
         decision instanceof StartupPlan.Repair
             || decision instanceof ReplaceStore
@@ -83,6 +90,7 @@ final class StartupRepair implements AutoCloseable {
 
   Duration readErrorAge() {
     long now = context.clock().nanoTime();
+    hasReadError = true;
     firstReadErrorNanos = OptionalLong.of(firstReadErrorNanos.orElse(now));
     return Duration.ofNanos(now - firstReadErrorNanos.getAsLong());
   }
@@ -139,6 +147,9 @@ final class StartupRepair implements AutoCloseable {
       await(
           Refusal.CANNOT_REPAIR_YET.because(
               "%s; %s", plan.cause(), String.valueOf(e.getMessage())));
+      context.lookup().rest(fetchBackoff); // each attempt costs the peer a read of its store
+      fetchBackoff =
+          Collections.min(List.of(fetchBackoff.multipliedBy(2).plus(PAUSE), MAX_BACKOFF));
       return;
     }
     if (member.diverged().isPresent()) {

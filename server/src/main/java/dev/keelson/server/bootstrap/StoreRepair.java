@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ public final class StoreRepair implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StoreRepair.class);
   private static final long POLL_NANOS = 20_000_000;
   private static final long MAX_BACKOFF_NANOS = 60_000_000_000L;
+  private static final long RECURS_NANOS = 600_000_000_000L;
 
   /** The WAL reaches a peer's store within moments, unless it needs the leader's snapshot. */
   private static final int MAX_POLLS_FOR_WAL = 250;
@@ -49,8 +51,12 @@ public final class StoreRepair implements AutoCloseable {
   /** The directory of the store under suspicion; null until its first step. */
   private @Nullable Path suspect;
 
+  private long reportedNanos;
   private final Deque<EngineFile> unverified = new ArrayDeque<>();
-  private boolean hasPassedBefore;
+
+  /** When a verification last refuted a checksum error. */
+  private OptionalLong refutedNanos = OptionalLong.empty();
+
   private @Nullable FetchedStore fetched;
   private int pollsForWal;
   private long backoffNanos = CorruptionWatch.PAUSE_NANOS;
@@ -90,7 +96,7 @@ public final class StoreRepair implements AutoCloseable {
           "replaced the store with that of a peer, and kept the member ID: {}; check the disk",
           cause.getMessage());
       completed.increment();
-      hasPassedBefore = false;
+      refutedNanos = OptionalLong.empty();
       return end();
     }
     return verify(cause);
@@ -98,6 +104,7 @@ public final class StoreRepair implements AutoCloseable {
 
   private void begin(Throwable cause) {
     suspect = storage.state().live();
+    reportedNanos = context.clock().nanoTime();
     updateMarker(Optional.of(cause));
     try (var held = storage.store().hold()) {
       allowCompactions(held.store(), false);
@@ -117,26 +124,27 @@ public final class StoreRepair implements AutoCloseable {
     if (verdict == Suspicion.Verdict.UNREADABLE) {
       return CorruptionWatch.PAUSE_NANOS / 4;
     }
+    if (verdict == Suspicion.Verdict.INTACT && restartsFailedEngine(cause)) {
+      return Round.WHEN_WOKEN;
+    }
+    parts.apply().resumeAfterReadError();
     if (verdict == Suspicion.Verdict.INTACT && !unverified.isEmpty()) {
       return 0;
     }
     // Checksums do not show every kind of corruption, but a read that keeps failing does.
+    long now = context.clock().nanoTime();
     boolean isCorrupt = StorageError.of(cause) == StorageError.CORRUPT;
-    if (verdict == Suspicion.Verdict.CORRUPT || (isCorrupt && hasPassedBefore)) {
+    boolean recurs =
+        isCorrupt
+            && refutedNanos.isPresent()
+            && reportedNanos - refutedNanos.getAsLong() < RECURS_NANOS;
+    if (verdict == Suspicion.Verdict.CORRUPT || recurs) {
       health.setCorrupt(true);
       return fetch(cause);
     }
-    hasPassedBefore |= isCorrupt;
+    refutedNanos = isCorrupt ? OptionalLong.of(now) : refutedNanos;
     log.warn("the store has passed verification after a failed read; check the disk");
-    if (restartsFailedEngine(cause)) {
-      return Round.WHEN_WOKEN;
-    }
-    try (var held = storage.store().hold()) {
-      allowCompactions(held.store(), true);
-    }
-    long pause = end();
-    parts.apply().resume();
-    return pause;
+    return end();
   }
 
   private Optional<Throwable> verifyNextFile() {
@@ -154,7 +162,12 @@ public final class StoreRepair implements AutoCloseable {
   private long fetch(Throwable cause) {
     var table = storage.store().members().table();
     if (table.members().size() == 1) {
-      return await(cause, "the cluster has no other member");
+      return await(
+          cause,
+          "the cluster has no other member"
+              + (parts.apply().isStopped()
+                  ? ", and no write can succeed, because an earlier one needs that block"
+                  : ""));
     }
     var conditions = health.decision().conditions();
     if (!parts.inbox().status().hasLeader() || conditions.contains(Condition.LOG_BEHIND)) {
@@ -237,6 +250,9 @@ public final class StoreRepair implements AutoCloseable {
   }
 
   private long end() {
+    try (var held = storage.store().hold()) {
+      allowCompactions(held.store(), true);
+    }
     updateMarker(Optional.empty());
     suspect = null;
     unverified.clear();
@@ -244,6 +260,7 @@ public final class StoreRepair implements AutoCloseable {
     backoffNanos = CorruptionWatch.PAUSE_NANOS;
     health.setCorrupt(false);
     suspicion.clear();
+    parts.apply().resume(); // also after a failure whose report came too early to count
     return CorruptionWatch.PAUSE_NANOS;
   }
 

@@ -10,7 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops the WAL of a running member up to a corrupt record, once the store has flushed that part.
+ * Drops the WAL of a running member up to a corrupt record or a failed command, once the store has
+ * flushed that part.
  */
 final class WalRepair {
   private static final Logger log = LoggerFactory.getLogger(WalRepair.class);
@@ -24,7 +25,16 @@ final class WalRepair {
   /** The last index of the segments that are to be dropped. */
   private @Nullable CompletableFuture<Long> rolledAt;
 
-  WalRepair(MemberStorage storage, LogRepairs repairs, Suspicion suspicion, LongAdder completed) {
+  /** The WAL's files have no entry up to this index. */
+  private long dropped;
+
+  WalRepair(
+      MemberStorage storage,
+      LogRepairs repairs,
+      Suspicion suspicion,
+      LongAdder completed,
+      long base) {
+    this.dropped = base;
     this.storage = storage;
     this.repairs = repairs;
     this.suspicion = suspicion;
@@ -34,30 +44,48 @@ final class WalRepair {
   /** Takes the next step, and returns the nanoseconds until the one after it. */
   long step(Throwable cause) {
     if (rolledAt == null) {
-      switch (suspicion.after(verify())) {
-        case INTACT -> {
-          log.warn("the WAL has passed verification after a failed read; check the disk");
-          suspicion.clear();
-        }
-        case UNREADABLE -> {}
-        case CORRUPT -> rolledAt = repairs.roll();
+      var verdict = suspicion.after(verify());
+      if (verdict == Suspicion.Verdict.INTACT) {
+        log.warn("the WAL has passed verification after a failed read; check the disk");
+        suspicion.clear();
       }
-      return rolledAt == null ? CorruptionWatch.PAUSE_NANOS : POLL_NANOS;
+      if (verdict != Suspicion.Verdict.CORRUPT) {
+        return CorruptionWatch.PAUSE_NANOS;
+      }
     }
+    if (!dropSegments()) {
+      return POLL_NANOS;
+    }
+    log.error(
+        "dropped the WAL up to entry {}, which the store contains: {}; check the disk",
+        dropped,
+        cause.getMessage());
+    completed.increment();
+    suspicion.clear();
+    return CorruptionWatch.PAUSE_NANOS;
+  }
+
+  /**
+   * A store that is rebuilt from the WAL would apply a failed command, and shift later revisions.
+   */
+  void dropFailedCommand(long index) {
+    if (index > dropped) {
+      var unused = dropSegments();
+    }
+  }
+
+  /** Returns false while the store has not applied all entries of the present segments. */
+  private boolean dropSegments() {
+    rolledAt = rolledAt == null ? repairs.roll() : rolledAt;
     long last = rolledAt.getNow(Long.MAX_VALUE);
     if (storage.store().current().applied().index() < last) {
-      return POLL_NANOS;
+      return false;
     }
     storage.store().flush();
     repairs.discardThrough(last);
-    log.error(
-        "dropped the WAL up to entry {}, which the store contains: {}; check the disk",
-        last,
-        cause.getMessage());
-    completed.increment();
+    dropped = last;
     rolledAt = null;
-    suspicion.clear();
-    return CorruptionWatch.PAUSE_NANOS;
+    return true;
   }
 
   private Optional<Throwable> verify() {

@@ -3,6 +3,7 @@ package dev.keelson.server.datadir;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.datadir.DirectoryState.MemberData;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.state.apply.MemberRegister;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.engine.EngineException;
@@ -21,6 +22,7 @@ import java.util.OptionalLong;
  * @param identity with the incarnation 0 if only the WAL names the member
  * @param members as of the store's last flush
  * @param walBase present if the member has everything but its store; a replacement must reach it
+ * @param hadReadError whether a read error, which may pass, has hidden the state of the WAL
  * @param needsOperator whether the data may hold writes that the cluster lacks
  * @param repairs the number of corrupt copies that earlier rejoins have left
  */
@@ -28,6 +30,7 @@ public record CorruptData(
     Optional<ServerIdentity> identity,
     Optional<MemberTable> members,
     OptionalLong walBase,
+    boolean hadReadError,
     boolean needsOperator,
     int repairs,
     long storeBytes,
@@ -36,10 +39,18 @@ public record CorruptData(
   /** Changes nothing. */
   public static CorruptData read(DataDirectory directory, EngineFactory engines, WalConfig wal)
       throws IOException {
+    var walBase = OptionalLong.empty();
+    boolean hadReadError = false;
+    try {
+      walBase = walBase(directory, engines, wal);
+    } catch (IOException e) {
+      hadReadError = StorageError.of(e) == StorageError.UNREADABLE;
+    }
     return new CorruptData(
         identity(directory),
         members(directory, engines),
-        walBase(directory, engines, wal),
+        walBase,
+        hadReadError,
         needsOperator(directory),
         CorruptionMarker.keptCopies(directory).size(),
         storeBytes(directory),
@@ -48,9 +59,17 @@ public record CorruptData(
 
   private static OptionalLong walBase(DataDirectory directory, EngineFactory engines, WalConfig wal)
       throws IOException {
-    if (!(directory.inspect() instanceof MemberData member)
-        || member.wal() != DirectoryState.WalState.PRESENT
-        || member.membership().damage().isPresent()
+    var state = directory.inspect();
+    if (state instanceof DirectoryState.Unreadable(var cause)) {
+      throw cause;
+    }
+    if (!(state instanceof MemberData member)) {
+      return OptionalLong.empty();
+    }
+    if (member.membership().damage().isPresent()) {
+      throw member.membership().damage().get();
+    }
+    if (member.wal() != DirectoryState.WalState.PRESENT
         || member.membership().exclusion().isPresent()
         || hasLostEntries(directory, member, engines, wal)) {
       return OptionalLong.empty();
@@ -58,8 +77,6 @@ public record CorruptData(
     try (var log =
         StoppedLog.open(directory.disk(), directory.wal(), member.file().walIdentity(), wal)) {
       return OptionalLong.of(log.base().index());
-    } catch (IOException e) {
-      return OptionalLong.empty();
     }
   }
 

@@ -125,7 +125,6 @@ public record DataDirectory(Disk disk, Path root, Path home, Path wal) {
           readMember(),
           walState(),
           MarkerFile.DIVERGED.readText(disk, home),
-          CorruptionMarker.read(disk, home),
           new InstallMarker(disk, home).get(),
           membership());
     } catch (CorruptFileException | MemberFile.UnknownFormatException | Disk.ReadException e) {

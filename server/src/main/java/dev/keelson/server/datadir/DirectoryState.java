@@ -34,14 +34,12 @@ public sealed interface DirectoryState {
    * A member's data.
    *
    * @param diverged why the store cannot be trusted
-   * @param corruption see {@link CorruptionMarker}
    * @param installing the snapshot that was being installed
    */
   record MemberData(
       MemberFile file,
       WalState wal,
       Optional<String> diverged,
-      Optional<String> corruption,
       Optional<LogPosition> installing,
       Membership membership)
       implements DirectoryState {

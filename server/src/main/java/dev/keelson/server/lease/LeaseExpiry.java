@@ -18,6 +18,9 @@ final class LeaseExpiry {
   private static final long WINDOW_NANOS = 500_000_000;
   private static final long RETRY_NANOS = 500_000_000;
 
+  /** Each command that fails on a bad block costs the only member a flush and a WAL segment. */
+  private static final long REREAD_NANOS = 10_000_000_000L;
+
   private final Lessor lessor;
   private final LeasePrimary primary;
   private final LeaseContext context;
@@ -84,7 +87,9 @@ final class LeaseExpiry {
     // later.
     boolean applied =
         outcome instanceof Outcome.Success<ApplyResult>(ApplyResult.LeaseDone(var unused));
-    lessor.reconsider(id, context.now() + (applied ? 0 : RETRY_NANOS));
+    boolean readFailed =
+        outcome instanceof Outcome.Success<ApplyResult>(ApplyResult.Rejected unused);
+    lessor.reconsider(id, context.now() + (applied ? 0 : readFailed ? REREAD_NANOS : RETRY_NANOS));
   }
 
   private void propose(Decisions decisions) {

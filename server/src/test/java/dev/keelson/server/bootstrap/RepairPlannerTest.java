@@ -82,6 +82,20 @@ class RepairPlannerTest {
   }
 
   @Test
+  void passingReadErrorOfTheWalDoesNotTurnAReplacementIntoARejoin() throws Exception {
+    var diverged = new StartupCase("diverged", Flags.NEW, Peers.OFFER_STORE);
+    var disk = diverged.createDisk(root, 1);
+    var clock = new ManualClock();
+    long end = clock.nanoTime() + TimeUnit.SECONDS.toNanos(3);
+    disk.injectReads(
+        ReadFaults.of(
+            file -> file.toString().endsWith(".wal") && clock.nanoTime() < end,
+            ReadFaults.Verdict.FAIL));
+
+    assertThat(diverged.startAndWait(disk, root, clock)).isEqualTo(DirectoryFixture.ID);
+  }
+
+  @Test
   void repairNeverFillsTheDisk() throws IOException {
     var disk = start.createDisk(root, 1);
     disk.limitTo(100 << 20);

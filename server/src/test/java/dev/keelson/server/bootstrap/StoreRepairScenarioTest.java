@@ -3,6 +3,7 @@ package dev.keelson.server.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.Compare;
@@ -14,7 +15,9 @@ import dev.keelson.server.Machine;
 import dev.keelson.server.Scrape;
 import dev.keelson.server.TestClient;
 import dev.keelson.server.TestCluster;
+import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -121,6 +124,11 @@ class StoreRepairScenarioTest {
           .hasMessage("UNAVAILABLE: " + EtcdError.MEMBER_CORRUPT.message());
       assertThat(cluster.client(0).put("k", "after")).isEqualTo(before + 1);
       StoreDamage.awaitCorrupt(cluster, 0);
+      // A store that is rebuilt from the WAL would apply the failed transaction.
+      await()
+          .atMost(StoreDamage.PATIENCE)
+          .ignoreExceptions()
+          .until(() -> !walContains(cluster, "compared"));
 
       // As 0.3.0 left it.
       cluster.stop(0);
@@ -164,6 +172,17 @@ class StoreRepairScenarioTest {
               Scrape.of(cluster.clientPort(leader))
                   .value("keelson_disk_repairs_total{part=\"wal\"}"))
           .isOne();
+    }
+  }
+
+  private static boolean walContains(TestCluster cluster, String text) throws IOException {
+    try (var files = Files.list(cluster.home(0).resolve("wal"))) {
+      for (Path file : files.toList()) {
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+          return true;
+        }
+      }
+      return false;
     }
   }
 

@@ -4,13 +4,13 @@ import dev.keelson.server.api.call.CallAudit;
 import dev.keelson.server.api.call.CallBudget;
 import dev.keelson.server.api.call.CallDecorator;
 import dev.keelson.server.api.call.CallEnvironment;
-import dev.keelson.server.api.call.CallGate;
 import dev.keelson.server.api.call.MemoryBudget;
 import dev.keelson.server.api.call.OpenStreams;
 import dev.keelson.server.api.call.ReadPool;
 import dev.keelson.server.api.call.ServiceBinder;
 import dev.keelson.server.api.call.SlowCalls;
 import dev.keelson.server.api.call.StreamingLimits;
+import dev.keelson.server.api.port.ClientPort;
 import dev.keelson.server.api.service.ServiceDependencies;
 import dev.keelson.server.health.StorageError;
 import dev.keelson.storage.mvcc.ReadView;
@@ -34,7 +34,7 @@ final class MemberCalls {
     this.budget = new MemoryBudget(bytes == 0 ? CallBudget.DEFAULT : small(bytes));
     this.environment =
         new CallEnvironment(
-            new CallGate(member.replica()::status, member.identity().clusterId()),
+            ClientPort.gate(member),
             budget,
             readPool(task -> life.plan(life.pace().beforeCall(), task), SMALL_QUEUE),
             this::failed,

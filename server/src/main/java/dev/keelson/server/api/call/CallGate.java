@@ -25,11 +25,6 @@ public final class CallGate {
   private final String clusterId;
   private final BooleanSupplier isFormerVoter;
 
-  /** For a member that has not rejoined. */
-  public CallGate(Supplier<RaftStatus> status, long clusterId) {
-    this(status, clusterId, () -> false);
-  }
-
   /**
    * A former voter serves like a follower while it is a learner. Its clients still use its address,
    * and etcd's Go client neither resumes a watch after a learner's refusal, nor repeats a put after

@@ -109,7 +109,7 @@ public final class ClientPort implements AutoCloseable {
     return port;
   }
 
-  private static CallGate gate(ServiceDependencies member) {
+  public static CallGate gate(ServiceDependencies member) {
     var self = member.identity();
     return new CallGate(
         member.replica()::status,

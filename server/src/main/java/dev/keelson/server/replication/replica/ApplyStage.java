@@ -41,6 +41,8 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
   private final MemberFailure failure;
   private final long lastIndexAtStart;
   private volatile boolean walIsComplete;
+  private volatile long lastFailedCommand;
+  private volatile boolean hadReadError;
 
   /** What becomes of a snapshot that has arrived. */
   public interface SnapshotInstallation {
@@ -76,7 +78,8 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
     this.installation = installation;
     this.failure = failure;
     this.lastIndexAtStart = inbox.status().lastIndex();
-    inbox.repairs.discardThrough(ApplyLoop.lastFailedCommand(store.current()));
+    this.lastFailedCommand = ApplyLoop.lastFailedCommand(store.current());
+    inbox.repairs.discardThrough(lastFailedCommand);
     this.loop = new ApplyLoop(store, quota, new Results(), clock, worker, slowNanos);
     loop.start();
   }
@@ -119,6 +122,19 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
             reopen();
           }
         });
+  }
+
+  /** The same, unless the loop has stopped at a corrupt block. Thread-safe. */
+  public void resumeAfterReadError() {
+    if (hadReadError && loop.isStopped()) {
+      hadReadError = false;
+      resume();
+    }
+  }
+
+  /** The index of the last command that has failed on the only member of a cluster, or 0. */
+  public long lastFailedCommand() {
+    return lastFailedCommand;
   }
 
   private void reopen() {
@@ -229,6 +245,7 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
       if (!StorageError.of(cause).isBadFile()) {
         return false;
       }
+      hadReadError = StorageError.of(cause) == StorageError.UNREADABLE;
       failure.memberFailed(FAILED_READ, cause);
       return true;
     }
@@ -250,6 +267,7 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
 
     @Override
     public void commandFailed(long index) {
+      lastFailedCommand = index;
       inbox.repairs.discardThrough(index); // a member that is added later would apply it
     }
 

@@ -208,12 +208,13 @@ final class Handshake {
 
   private Optional<Refusal> judgeSender(Hello hello, MemberTable members) {
     long from = hello.getFromMember();
+    boolean getsData = hello.getPurpose() == Hello.Purpose.REPAIR;
     if (members.isRemoved(from)) {
       return refuse(
           Refusal.Reason.REMOVED, hex(from) + " was removed from cluster " + hex(self.clusterId()));
     }
     if (from == self.memberId()
-        || (members.find(from).isEmpty() && !mayHaveBeenAdded(hello, members))) {
+        || (members.find(from).isEmpty() && (getsData || !mayHaveBeenAdded(hello, members)))) {
       return Optional.of(unknownSender(from, members));
     }
     return judgeDisk(from, hello.getIncarnation());

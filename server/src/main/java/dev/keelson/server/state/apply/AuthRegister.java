@@ -124,10 +124,11 @@ public final class AuthRegister {
    * Loads the state of a newly installed snapshot; {@link #publish} follows once its store is in
    * use.
    */
-  void reload(MvccStore store) {
+  void reload(MvccStore store, boolean skipsEntries) {
     state = read(store);
-    // the log may have ended some of them, and it is unknown which
-    tokens.ended(new TokenEffect.EndAll());
+    if (skipsEntries) { // they may have ended some tokens, and it is unknown which
+      tokens.ended(new TokenEffect.EndAll());
+    }
     announce();
   }
 }

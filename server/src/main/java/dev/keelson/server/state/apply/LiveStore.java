@@ -182,7 +182,7 @@ public final class LiveStore implements AutoCloseable {
     var old = generation;
     alarms.reload(installed);
     standby.reload(installed);
-    auth.reload(installed);
+    auth.reload(installed, !installed.applied().equals(old.store.applied()));
     version.reload(installed);
     quotas.reload(installed);
     restored = StoreTimeline.restoredOf(installed);

@@ -6,6 +6,9 @@ import dev.keelson.api.journal.JournalHead;
 import dev.keelson.api.journal.WriterRecord;
 import dev.keelson.raft.Bytes;
 import dev.keelson.storage.mvcc.MvccStore;
+import dev.keelson.storage.mvcc.engine.EngineException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Adds notes to the journal of one store, in the batch that commits their revisions. It reads no
@@ -13,6 +16,8 @@ import dev.keelson.storage.mvcc.MvccStore;
  */
 public final class JournalWriter {
   public static final long MAX_BYTES = 256L << 20;
+
+  private static final Logger log = LoggerFactory.getLogger(JournalWriter.class);
 
   /** The journal may use 2% of the storage quota, in addition to the quota. */
   private static final int QUOTA_DIVISOR = 50;
@@ -37,6 +42,7 @@ public final class JournalWriter {
   private boolean pageChanged;
   private boolean headChanged;
   private int trimmedPages;
+  private boolean mayTrim = true;
 
   /** Continues the journal of a store that has no open batch. */
   public JournalWriter(MvccStore store, long maxBytes) {
@@ -87,8 +93,13 @@ public final class JournalWriter {
   /** Adds the new notes to the open batch, and trims the oldest. Called before each commit. */
   public void seal() {
     writePage();
-    if (head.getBytes() > maxBytes) {
-      trim();
+    if (head.getBytes() > maxBytes && mayTrim) {
+      try {
+        trim();
+      } catch (EngineException e) { // no write needs these pages, and the scrub reports the file
+        log.warn("stopped trimming the journal of revisions: {}", e.getMessage());
+        mayTrim = false;
+      }
     }
     if (headChanged) {
       store.putNote(Journal.HEAD, Bytes.wrap(head.build().toByteArray()));

@@ -43,7 +43,7 @@ public final class ManualCall<Q, R> extends ServerCall<InputStream, R> implement
     var leader = FakeReplica.status(Role.LEADER, FakeReplica.MEMBER);
     var environment =
         new CallEnvironment(
-            new CallGate(() -> leader, 1),
+            new CallGate(() -> leader, 1, () -> false),
             budget,
             new ReadPool(this, 100, views, clock),
             (_, cause) -> failures.add(cause),

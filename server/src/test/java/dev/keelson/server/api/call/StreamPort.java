@@ -72,7 +72,7 @@ public final class StreamPort implements AutoCloseable {
     readPool = new ReadPool(1, 1, store::openView, TestAccess.NO_BUGS);
     environment =
         new CallEnvironment(
-            new CallGate(statusNow, 1),
+            new CallGate(statusNow, 1, () -> false),
             memoryBudget,
             readPool,
             new FailureLog(new SystemClock(), (thread, cause) -> {}),

@@ -66,7 +66,7 @@ final class GatewayPort implements AutoCloseable {
     readPool = new ReadPool(1, 1, store::openView, TestAccess.NO_BUGS);
     var environment =
         new CallEnvironment(
-            new CallGate(statusNow, 1),
+            new CallGate(statusNow, 1, () -> false),
             memoryBudget,
             readPool,
             new FailureLog(new SystemClock(), (thread, cause) -> {}),

@@ -79,6 +79,10 @@ class StrangersTest {
             RawPeer.hello(7, 1).build()),
         Arguments.of(
             Refusal.Reason.UNKNOWN_SENDER,
+            "7 is no other member of cluster c1",
+            RawPeer.hello(7, 1).setPurpose(Hello.Purpose.REPAIR).setMembersVersion(99).build()),
+        Arguments.of(
+            Refusal.Reason.UNKNOWN_SENDER,
             "1 is no other member of cluster c1",
             RawPeer.hello(1, 1).build()));
   }

@@ -16,6 +16,8 @@ import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.RaftConfig;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.state.auth.AuthOutcome.TokenEffect;
+import dev.keelson.server.state.auth.TokenFollower;
 import dev.keelson.storage.mvcc.StateHash;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -78,6 +80,28 @@ class ApplyLoopTest {
   private void apply(Entry... entries) {
     loop.submit(List.of(entries));
     worker.run();
+  }
+
+  @Test
+  @Tag("DK-repair")
+  void reopeningTheStoreAfterAFailedReadEndsNoToken() {
+    var ended = new ArrayList<TokenEffect>();
+    live.auth()
+        .listen(
+            new TokenFollower() {
+              @Override
+              public void issued(String user, String token) {}
+
+              @Override
+              public void ended(TokenEffect effect) {
+                ended.add(effect);
+              }
+            });
+    apply(put(1, "a"));
+
+    live.reopen();
+
+    assertThat(ended).isEmpty();
   }
 
   /** On a busy machine each request waited for the time slices of other programs. */
