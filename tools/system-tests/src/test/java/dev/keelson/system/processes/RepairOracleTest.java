@@ -7,12 +7,13 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.Compare.CompareResult;
 import dev.keelson.api.etcdserverpb.DefragmentRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
-import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.conformance.store.Keys;
 import dev.keelson.conformance.store.Store;
+import dev.keelson.conformance.store.Txn;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
@@ -86,18 +87,20 @@ class RepairOracleTest {
     }
   }
 
-  /** What reads the outdated version, unless the scrub is first. */
+  /** What reads the affected version, unless the scrub is first. */
   private enum Reader {
     SCRUB,
     RANGE,
     TRANSACTION,
     WATCH,
     COMPACTION,
-    DEFRAGMENTATION
+    DEFRAGMENTATION,
+    /** Every member evaluates it, so it stops the apply thread. The version is still current. */
+    COMPARISON
   }
 
   /** A version that no client of the test needs, except for a {@link Reader}. */
-  private record Outdated(String name, ByteString value, long revision) {}
+  private record Version(String name, ByteString value, long revision) {}
 
   static Stream<Arguments> clusters() {
     var sizes = Tier.choose(List.of(1, 2, 5), List.of(1, 2, 3, 5));
@@ -178,18 +181,19 @@ class RepairOracleTest {
       members.remove(victim);
       var reader = Reader.values()[random.nextInt(Reader.values().length)];
       System.out.printf("%s on %s, read by %s%n", fault, victim.spec().name(), reader);
-      var old = writeOutdated();
+      var version = writeVersion(reader == Reader.COMPARISON);
       long pid = victim.pid();
       long term = termOf(victim);
       try (var client = new LocalClient(victim.endpoint(), "client-" + names++)) {
         client.awaitProgress();
-        strike(fault, victim, members.stream().findFirst().orElse(victim), old, reader);
+        strike(fault, victim, members.stream().findFirst().orElse(victim), version, reader);
         client.awaitProgress();
         // After a failed merge, a member may restart within its process.
         if (victim.pid() == pid && reader != Reader.DEFRAGMENTATION) {
-          boolean hadElection = termOf(victim) != term;
+          // A member sheds its clients while its apply thread waits for the repair.
+          String expected = "fallen behind" + (termOf(victim) == term ? "" : "|leader|timed out");
           assertThat(client.streamErrors())
-              .allMatch(error -> hadElection && error.toString().matches(".*(leader|timed out).*"));
+              .allSatisfy(error -> assertThat(error.toString()).containsPattern(expected));
         }
         acks.addAll(client.acks());
       }
@@ -197,21 +201,21 @@ class RepairOracleTest {
     }
 
     private void strike(
-        Fault fault, MemberProcess victim, MemberProcess second, Outdated old, Reader reader)
+        Fault fault, MemberProcess victim, MemberProcess second, Version version, Reader reader)
         throws IOException {
       flush(victim);
       long repairs = repairs(victim, "store");
       switch (fault) {
         case OLD_WAL_RECORD -> {
           long before = repairs(victim, "wal");
-          flip(files(volumes.getOrDefault(victim, wal(victim)), ".wal"), old);
+          flip(files(volumes.getOrDefault(victim, wal(victim)), ".wal"), version);
           awaitRepair(victim, "wal", before);
           assertThat(repairs(victim, "store")).isEqualTo(repairs);
         }
         case PASSING_READ_ERROR -> {
           int from = victim.logText().length();
           setTimes(tables(victim), FileDamage.UNREADABLE);
-          var read = CompletableFuture.runAsync(() -> read(victim, old, reader));
+          var read = CompletableFuture.runAsync(() -> read(victim, version, reader));
           awaitLog(victim, from, "failed to read stored data");
           setTimes(tables(victim), FileTime.from(Instant.EPOCH));
           awaitLog(victim, from, "has passed verification");
@@ -224,8 +228,8 @@ class RepairOracleTest {
           awaitRepair(victim, "store", repairs);
         }
         case TABLE_BIT -> {
-          flip(tables(victim), old);
-          read(victim, old, reader);
+          flip(tables(victim), version);
+          read(victim, version, reader);
           awaitRepair(victim, "store", repairs);
         }
         case BIT_IN_EVERY_TABLE -> {
@@ -233,22 +237,22 @@ class RepairOracleTest {
           for (Path table : tables(victim)) {
             FileDamage.BIT.apply(table, bits);
           }
-          read(victim, old, reader);
+          read(victim, version, reader);
           awaitRepair(victim, "store", repairs);
         }
         case TABLE_BIT_WHILE_STOPPED -> {
           victim.stop();
-          flip(tables(victim), old);
+          flip(tables(victim), version);
           cluster.startAll();
-          read(victim, old, reader);
+          read(victim, version, reader);
           awaitRepair(victim, "store", 0);
         }
         case TABLE_BITS_ON_TWO_MEMBERS -> {
           flush(second);
           long ofSecond = repairs(second, "store");
-          flip(tables(victim), old);
-          flip(tables(second), old);
-          read(victim, old, reader);
+          flip(tables(victim), version);
+          flip(tables(second), version);
+          read(victim, version, reader);
           awaitRepair(victim, "store", repairs);
           awaitRepair(second, "store", ofSecond);
         }
@@ -291,17 +295,17 @@ class RepairOracleTest {
     /** Without an intact peer, only the reads of the corrupt block fail, also after a restart. */
     void corruptEveryMember() throws IOException {
       var member = cluster.member(0);
-      var old = writeOutdated();
+      var version = writeVersion(false);
       cluster.members().forEach(RepairOracleTest::flush);
       try (var client = new LocalClient(member.endpoint(), "last")) {
         int from = member.logText().length();
         // A paused member cannot send its store while that is still intact.
         cluster.members().forEach(MemberProcess::pause);
         for (var each : cluster.members()) {
-          flip(tables(each), old);
+          flip(tables(each), version);
         }
         cluster.members().forEach(MemberProcess::resume);
-        read(member, old, random.nextBoolean() ? Reader.SCRUB : Reader.DEFRAGMENTATION);
+        read(member, version, random.nextBoolean() ? Reader.SCRUB : Reader.DEFRAGMENTATION);
         awaitLog(member, from, "cannot be repaired yet");
         client.awaitProgress();
         member.stop();
@@ -310,9 +314,11 @@ class RepairOracleTest {
         acks.addAll(client.acks());
       }
       try (var store = Store.connect(member.endpoint())) {
-        assertThatThrownBy(() -> store.range(rangeOf(old))).hasMessageStartingWith("UNAVAILABLE");
+        assertThatThrownBy(() -> store.range(rangeOf(version)))
+            .hasMessageStartingWith("UNAVAILABLE");
         if (cluster.members().size() == 1) {
-          assertThatThrownBy(() -> readAndWrite(store, old)).hasMessageStartingWith("UNAVAILABLE");
+          assertThatThrownBy(() -> readAndWrite(store, version))
+              .hasMessageStartingWith("UNAVAILABLE");
         }
       }
       StoreCheck.everyAckIsThere(member.endpoint(), acks);
@@ -326,10 +332,10 @@ class RepairOracleTest {
       cluster.member(2).become(released);
       cluster.startAll();
       ids.putAll(StoreCheck.memberIds(cluster));
-      var old = writeOutdated();
+      var version = writeVersion(false);
       flush(victim);
       try (var client = new LocalClient(victim.endpoint(), "upgrade")) {
-        flip(tables(victim), old);
+        flip(tables(victim), version);
         awaitLog(victim, 0, "needs a release after 0.3.0");
         client.awaitProgress();
         victim.stop();
@@ -358,26 +364,28 @@ class RepairOracleTest {
     }
 
     /** The versions before and after it keep other data out of its block. */
-    private Outdated writeOutdated() {
+    private Version writeVersion(boolean isCurrent) {
       String name = "key-" + names++;
-      var versions = new ArrayList<Outdated>();
+      var versions = new ArrayList<Version>();
       try (var store = Store.connect(cluster.member(0).endpoint())) {
         for (int i = 0; i < 3; i++) {
           var bytes = new byte[VALUE_BYTES];
           random.nextBytes(bytes);
-          var put = KEYS.put(name, "").setValue(ByteString.copyFrom(bytes));
+          var put =
+              KEYS.put(isCurrent && i == 2 ? name + "-next" : name, "")
+                  .setValue(ByteString.copyFrom(bytes));
           long revision = Clusters.answered(() -> store.put(put)).getHeader().getRevision();
-          versions.add(new Outdated(name, put.getValue(), revision));
+          versions.add(new Version(name, put.getValue(), revision));
         }
       }
       return versions.get(1);
     }
 
     /** Flips a bit of the value in each of the files that has it. */
-    private void flip(List<Path> files, Outdated old) throws IOException {
+    private void flip(List<Path> files, Version version) throws IOException {
       int offset = random.nextInt(VALUE_BYTES - 16);
-      String part = old.value().substring(offset, offset + 16).toString(ISO_8859_1);
-      var flipped = new byte[] {(byte) (old.value().byteAt(offset) ^ (1 << random.nextInt(8)))};
+      String part = version.value().substring(offset, offset + 16).toString(ISO_8859_1);
+      var flipped = new byte[] {(byte) (version.value().byteAt(offset) ^ (1 << random.nextInt(8)))};
       boolean found = false;
       for (Path file : files) {
         int at = Files.readString(file, ISO_8859_1).indexOf(part);
@@ -393,28 +401,37 @@ class RepairOracleTest {
   }
 
   /** Retries after UNAVAILABLE until the member returns the value, which must be the right one. */
-  private static void read(MemberProcess member, Outdated old, Reader reader) {
+  private static void read(MemberProcess member, Version version, Reader reader) {
     try (var store = Store.connect(member.endpoint())) {
       switch (reader) {
         case SCRUB -> {}
-        case RANGE -> expect(old, () -> store.range(rangeOf(old)).getKvs(0));
-        case TRANSACTION -> expect(old, () -> readAndWrite(store, old));
-        case WATCH -> expect(old, () -> watch(store, old));
-        case COMPACTION -> compact(store, old.revision() + 1);
+        case RANGE -> expect(version, () -> store.range(rangeOf(version)).getKvs(0));
+        case TRANSACTION -> expect(version, () -> readAndWrite(store, version));
+        case WATCH -> expect(version, () -> watch(store, version));
+        case COMPARISON -> {
+          var compare =
+              KEYS.value(version.name(), CompareResult.EQUAL, "").toBuilder()
+                  .setValue(version.value());
+          var txn = new Txn().when(compare.build()).then(Txn.op(KEYS.put("other", "")));
+          assertThat(Clusters.answered(() -> store.txn(txn)).getSucceeded()).isTrue();
+        }
+        case COMPACTION -> compact(store, version.revision() + 1);
         case DEFRAGMENTATION -> tryToDefragment(store);
       }
     }
   }
 
-  private static void expect(Outdated old, Callable<KeyValue> read) {
-    assertThat(Clusters.answered(read).getValue()).isEqualTo(old.value());
+  private static void expect(Version version, Callable<KeyValue> read) {
+    assertThat(Clusters.answered(read).getValue()).isEqualTo(version.value());
   }
 
   /** The member reads this on its apply thread. */
-  private static KeyValue readAndWrite(Store store, Outdated old) {
-    var range = RequestOp.newBuilder().setRequestRange(rangeOf(old)).build();
-    var put = RequestOp.newBuilder().setRequestPut(KEYS.put("other", "")).build();
-    return store.txn(range, put).getResponses(0).getResponseRange().getKvs(0);
+  private static KeyValue readAndWrite(Store store, Version version) {
+    return store
+        .txn(Txn.op(rangeOf(version)), Txn.op(KEYS.put("other", "")))
+        .getResponses(0)
+        .getResponseRange()
+        .getKvs(0);
   }
 
   private static void compact(Store store, long revision) {
@@ -425,15 +442,18 @@ class RepairOracleTest {
     }
   }
 
-  private static KeyValue watch(Store store, Outdated old) {
+  private static KeyValue watch(Store store, Version version) {
     try (var stream = store.watch()) {
-      long id = stream.create(KEYS.watch(old.name()).setStartRevision(old.revision())).getWatchId();
+      long id =
+          stream
+              .create(KEYS.watch(version.name()).setStartRevision(version.revision()))
+              .getWatchId();
       return stream.nextEvents(id).getEvents(0).getKv();
     }
   }
 
-  private static RangeRequest.Builder rangeOf(Outdated old) {
-    return KEYS.get(old.name()).setRevision(old.revision());
+  private static RangeRequest.Builder rangeOf(Version version) {
+    return KEYS.get(version.name()).setRevision(version.revision());
   }
 
   /** Moves all writes so far into table files that no cache holds. */
