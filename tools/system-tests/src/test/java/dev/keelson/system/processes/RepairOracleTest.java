@@ -52,8 +52,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A repair is no larger than the fault (ADR 33). Each cluster suffers all faults in a seeded order,
- * while a {@link LocalClient} uses the affected member. Only a lost WAL changes a member ID.
+ * A repair is no larger than the fault (ADR 33). Each cluster suffers several faults in a seeded
+ * order, while a {@link LocalClient} uses the affected member. Only a lost WAL changes a member ID.
  */
 @Tag("full")
 @Tag("safety")
@@ -123,6 +123,7 @@ class RepairOracleTest {
     faults.removeIf(fault -> size < fault.minMembers);
     if (!Tier.isExtended()) {
       faults.removeAll(List.of(Fault.LASTING_READ_ERROR, Fault.TABLE_BIT_WHILE_STOPPED));
+      faults.removeIf(fault -> size > 2 && fault.minMembers <= 2); // five members are expensive
     }
     Collections.shuffle(faults, random);
     ThrowingConsumer<ProcessCluster> scenario =
