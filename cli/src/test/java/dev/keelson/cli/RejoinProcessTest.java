@@ -29,7 +29,7 @@ class RejoinProcessTest {
       cluster.member(0).start();
       cluster.member(1).start();
 
-      wiped.awaitLine("restarting the member to check its data and rejoin its cluster");
+      wiped.awaitLine("restarting the member to check and repair its data");
       wiped.awaitLine("this member has rejoined as a voter");
       assertThat(wiped.isAlive()).isTrue();
       assertThat(cluster.member(0).logText() + cluster.member(1).logText())
