@@ -43,7 +43,7 @@ final class BadStores {
   private record Block(Path store, int share, int choice, OptionalLong until) {
     EngineException failure() {
       return until.isPresent()
-          ? new EngineException("While pread offset 0: 000001.sst: Input/output error")
+          ? EngineException.unreadable("failed to read 000001.sst: Input/output error")
           : EngineException.damaged("block checksum mismatch in 000001.sst");
     }
   }
