@@ -143,8 +143,9 @@ record RepairPlanner(StartupFacts facts, Refuse refusal) {
     if (data.repairs() >= MAX_REJOINS) {
       return refuse(
           Refusal.CANNOT_REPAIR_YET,
-          "the limit of %d corrupt copies is reached: replace the disk, or move member.lost* out of %s"
-              .formatted(MAX_REJOINS, facts.directory().root()));
+          "the limit of %d corrupt copies is reached: ".formatted(MAX_REJOINS)
+              + "replace the disk, or move member.lost* out of "
+              + facts.directory().root());
     }
     return StoreFetcher.lackOfSpace(data.storeBytes(), data.freeBytes())
         .<StartupPlan>map(lack -> refuse(Refusal.CANNOT_REPAIR_YET, lack))

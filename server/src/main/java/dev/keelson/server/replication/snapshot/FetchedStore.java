@@ -30,8 +30,10 @@ public final class FetchedStore implements StoreReplacement, AutoCloseable {
     /** Replays these entries, if there are any, and offers the store again. */
     record Replay(List<Entry> entries) implements Step {}
 
+    /** Gives this store up. */
     record Failed(String reason) implements Step {}
 
+    /** Nothing: it is the live store now. */
     record Installed() implements Step {}
   }
 
