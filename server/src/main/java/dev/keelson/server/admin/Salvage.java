@@ -15,6 +15,7 @@ import dev.keelson.server.support.CloseStack;
 import dev.keelson.storage.mvcc.KeyLosses;
 import dev.keelson.storage.mvcc.RecordSalvage;
 import dev.keelson.storage.mvcc.SalvagedStore;
+import dev.keelson.storage.mvcc.engine.EngineReader;
 import dev.keelson.storage.mvcc.engine.TableFiles;
 import dev.keelson.storage.mvcc.engine.TolerantReader;
 import dev.keelson.storage.wal.SalvagedLog;
@@ -121,7 +122,7 @@ public final class Salvage implements AutoCloseable {
     }
     try (var intact = TolerantReader.lastIntact(tables, scratch.resolve("intact"));
         var empty = tools.engines().open(scratch.resolve("empty"))) {
-      for (var reader : List.of(intact, empty)) {
+      for (var reader : List.<EngineReader>of(intact, empty)) {
         var source = new RecordSalvage(tables, reader);
         if (source.applied().isPresent() && leadsToApplied(source.applied().get())) {
           var older = fill(source);

@@ -27,6 +27,7 @@ record DataMove(DataDirectory directory) {
   private static final String LOST = DataDirectory.HOME + ".lost";
 
   /** Can be interrupted and run again. */
+  @SuppressWarnings("try") // the lock is only held
   void run() throws IOException {
     Path home = directory.home();
     boolean isMoving = MarkerFile.MOVING.exists(disk(), home);

@@ -7,6 +7,8 @@ import dev.keelson.lease.Decisions;
 import dev.keelson.lease.Lessor;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.state.apply.ApplyResult;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Proposes the revocations and checkpoints that the lessor decides. The pace leaves capacity for
@@ -18,12 +20,13 @@ final class LeaseExpiry {
   private static final long WINDOW_NANOS = 500_000_000;
   private static final long RETRY_NANOS = 500_000_000;
 
-  /** Each command that fails on a bad block costs the only member a flush and a WAL segment. */
-  private static final long REREAD_NANOS = 10_000_000_000L;
-
   private final Lessor lessor;
   private final LeasePrimary primary;
   private final LeaseContext context;
+
+  /** The leases whose last revocation has failed to read the store. */
+  private final Set<Long> unreadable = new HashSet<>();
+
   private int underWay;
   private int inWindow;
   private long windowEndNanos;
@@ -66,6 +69,12 @@ final class LeaseExpiry {
   }
 
   private void propose(Decisions.Expiry expiry) {
+    // Each further attempt would cost the only member a flush and a WAL segment.
+    if (context.replica().hasCorruptStore() && unreadable.contains(expiry.id())) {
+      lessor.reconsider(expiry.id(), context.now() + RETRY_NANOS);
+      return;
+    }
+    unreadable.remove(expiry.id());
     underWay++;
     var decided =
         LeaseRevocation.Expiry.newBuilder().setTerm(primary.term()).setEpoch(expiry.epoch());
@@ -83,13 +92,14 @@ final class LeaseExpiry {
       context.counters().expired().increment();
       return;
     }
+    if (outcome instanceof Outcome.Success<ApplyResult>(ApplyResult.Rejected unused)) {
+      unreadable.add(id);
+    }
     // Applied without effect: the lease had changed, decide again at once. Refused: try again
     // later.
     boolean applied =
         outcome instanceof Outcome.Success<ApplyResult>(ApplyResult.LeaseDone(var unused));
-    boolean readFailed =
-        outcome instanceof Outcome.Success<ApplyResult>(ApplyResult.Rejected unused);
-    lessor.reconsider(id, context.now() + (applied ? 0 : readFailed ? REREAD_NANOS : RETRY_NANOS));
+    lessor.reconsider(id, context.now() + (applied ? 0 : RETRY_NANOS));
   }
 
   private void propose(Decisions decisions) {

@@ -159,6 +159,11 @@ public final class FeatureGate implements Replica {
   }
 
   @Override
+  public boolean hasCorruptStore() {
+    return replica.hasCorruptStore();
+  }
+
+  @Override
   public void servesSerializableRead() {
     replica.servesSerializableRead();
   }

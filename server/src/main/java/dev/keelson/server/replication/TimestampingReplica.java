@@ -83,6 +83,11 @@ public final class TimestampingReplica implements Replica {
   }
 
   @Override
+  public boolean hasCorruptStore() {
+    return replica.hasCorruptStore();
+  }
+
+  @Override
   public void servesSerializableRead() {
     replica.servesSerializableRead();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.command.LeaseGrant;
 import dev.keelson.api.command.LeaseRevocation;
+import dev.keelson.api.status.StatusCode;
 import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.machine.testing.ManualWorker;
 import dev.keelson.machine.testing.SimulatedDisk;
@@ -16,6 +17,7 @@ import dev.keelson.server.replication.replica.EarlyRead;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.RecordingReplica;
 import dev.keelson.server.replication.transport.RecordingTransport;
+import dev.keelson.server.state.apply.ApplyResult;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.StoredLease;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The leader's leases while apply is busy with one large command. */
+/** The leader's leases while apply is busy with one large command, or fails. */
 @Tag("MEM-apply")
 class LeasesDuringLongCommandTest {
   private static final long SECOND = 1_000_000_000;
@@ -104,6 +106,20 @@ class LeasesDuringLongCommandTest {
         .as("the lease that nobody renewed expires promptly")
         .extracting(command -> command.getLeaseRevocation().getLeaseId())
         .containsExactly(2L);
+  }
+
+  @Test
+  @Tag("DK-repair")
+  void expiryThatFailedOnACorruptStoreWaitsForItsRepair() {
+    replica.answering(
+        new Outcome.Success<>(new ApplyResult.Rejected(StatusCode.UNAVAILABLE, "corrupt")));
+    replica.isCorrupt = true;
+    pass(4 * TTL);
+    assertThat(replica.leaderCommands).as("one for each lease").hasSize(2);
+
+    replica.isCorrupt = false;
+    pass(1);
+    assertThat(replica.leaderCommands).hasSizeGreaterThan(2);
   }
 
   private void pass(long seconds) {

@@ -78,6 +78,7 @@ public final class StoredFiles {
     return NOT_THE_DISK.matcher(String.valueOf(message)).find() || !canOpen(PROBED_DESCRIPTORS);
   }
 
+  @SuppressWarnings("try") // the descriptor is only held open
   private static boolean canOpen(int descriptors) {
     try (var unused = FileChannel.open(Path.of("/dev/null"))) {
       return descriptors == 1 || canOpen(descriptors - 1);

@@ -41,6 +41,11 @@ public interface Replica {
     return false;
   }
 
+  /** Whether this member has verified that its store is corrupt, and has not replaced it yet. */
+  default boolean hasCorruptStore() {
+    return false;
+  }
+
   /** Reports a client's serializable read, which should see commits without a delay. */
   default void servesSerializableRead() {}
 

@@ -181,6 +181,11 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
   }
 
   @Override
+  public boolean hasCorruptStore() {
+    return health.isCorrupt();
+  }
+
+  @Override
   public void servesSerializableRead() {
     if (!hadSerializableRead) { // most reads then share the cache line
       hadSerializableRead = true;

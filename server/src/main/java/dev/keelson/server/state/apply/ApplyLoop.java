@@ -312,8 +312,7 @@ public final class ApplyLoop implements AutoCloseable {
 
   /** A replacement can be ahead of the store that it replaces. */
   private void passOverApplied() {
-    int count =
-        (int) Math.clamp(appliedAtSwitch - backlog.getFirst().index() + 1, 0, backlog.size());
+    int count = Math.clamp(appliedAtSwitch - backlog.getFirst().index() + 1, 0, backlog.size());
     if (count == 0) {
       return;
     }

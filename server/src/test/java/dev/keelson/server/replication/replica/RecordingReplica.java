@@ -23,6 +23,8 @@ public final class RecordingReplica implements Replica {
 
   public final List<Completion<Long>> readers = new ArrayList<>();
 
+  public boolean isCorrupt;
+
   private Optional<Outcome<ApplyResult>> answer = Optional.empty();
   private Role role = Role.LEADER;
 
@@ -51,6 +53,11 @@ public final class RecordingReplica implements Replica {
   @Override
   public void awaitReadIndex(Completion<Long> completion) {
     readers.add(completion);
+  }
+
+  @Override
+  public boolean hasCorruptStore() {
+    return isCorrupt;
   }
 
   @Override

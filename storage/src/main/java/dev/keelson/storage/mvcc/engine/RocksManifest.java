@@ -136,7 +136,7 @@ final class RocksManifest {
     int at = 0;
     while (at + HEADER_BYTES <= block.limit() && endOf(block, at) <= block.limit()) {
       var checksum = new CRC32C();
-      checksum.update(block.array(), at + TYPE_AT, endOf(block, at) - at - TYPE_AT);
+      checksum.update(block.slice(at + TYPE_AT, endOf(block, at) - at - TYPE_AT));
       if (masked(checksum) != block.getInt(at)) {
         break;
       }
