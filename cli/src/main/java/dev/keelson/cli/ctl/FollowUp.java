@@ -36,7 +36,8 @@ public final class FollowUp {
 
   /** Commands that call no member. Without arguments, {@code migrate} is only being named. */
   private static final Pattern LOCAL =
-      Pattern.compile("keelson ((up|recover|snapshot (restore|status|verify))( .*)?|migrate)");
+      Pattern.compile(
+          "keelson ((up|recover|snapshot (restore|salvage|status|verify))( .*)?|migrate)");
 
   private final List<String> flags;
 

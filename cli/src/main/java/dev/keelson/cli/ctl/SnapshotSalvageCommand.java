@@ -142,7 +142,11 @@ final class SnapshotSalvageCommand implements LocalCommand {
           "the current users and roles cannot be salvaged, so the snapshot would have"
               + " authentication disabled although it may have been enabled. Pass"
               + " --allow-stale-state to accept that, and check authentication before clients"
-              + " connect");
+              + " connect"
+              + salvage.warnings().stream()
+                  .map(cause -> ". Cause: " + cause)
+                  .findFirst()
+                  .orElse(""));
     }
   }
 

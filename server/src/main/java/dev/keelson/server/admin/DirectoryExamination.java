@@ -63,8 +63,8 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
   private static final long RESTORE_TERM = 1;
 
   private static final String REPLACE =
-      "Do not delete or edit its files. Start the member, and it repairs itself from a member with"
-          + " intact data once it reads the corrupt part. If no such member remains, restore a"
+      "Do not delete or edit its files. If another member is intact, start this one, and it repairs"
+          + " itself once it reads the corrupt part. Otherwise restore a"
           + " backup, or save the readable keys with `keelson snapshot salvage`.";
 
   /**

@@ -85,12 +85,18 @@ public final class MemberStorage implements AutoCloseable {
             this::compactionFailed,
             config.resources().backup().isEmpty());
     closeStack.add(store);
-    this.hasDroppedWal = log.flatMap(StoppedLog::damage).isPresent();
+    var damage = log.flatMap(StoppedLog::damage);
+    this.hasDroppedWal = damage.isPresent();
     this.wal =
         log.isPresent()
             ? log.get().openForWriting(opened.applied())
             : Wal.open(disk, directory.wal(), file.walIdentity(), context.walConfig(config));
     closeStack.add(this::closeWalUnlessTaken);
+    damage.ifPresent(
+        cause ->
+            LOG.error(
+                "dropped corrupt records of the WAL, which the store contains: {}; check the disk",
+                cause.getMessage()));
     for (var path : List.of(directory.wal(), directory.store(), state.live())) {
       disk.pin(path);
     }

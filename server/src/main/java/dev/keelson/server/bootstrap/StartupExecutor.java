@@ -202,6 +202,7 @@ public final class StartupExecutor {
         return emptied.observer.state() instanceof Empty ? emptied.act(next) : Optional.empty();
       }
       case CreateStore(var cluster) -> {
+        log.warn("{} has no store: creating it from the WAL", directory.root());
         directory.recordForced(config.membership().forceNewCluster(), false);
         MemberWriter.writeEmpty(context.storage(), directory.home(), cluster.atBirth());
       }

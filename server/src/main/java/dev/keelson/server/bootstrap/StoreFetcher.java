@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 /** Downloads a verified copy of a peer's store next to the member's own (ADR 33). Blocks. */
 final class StoreFetcher {
   static final String NO_SOURCE =
-      "no other member can send an intact store (which needs a release after 0.3.0)";
+      "no other member offers a store that is intact and recent enough (0.3.0 never does)";
 
   /** For the WAL, and for compactions of the new store. */
   private static final long SPARE_BYTES = 256L << 20;

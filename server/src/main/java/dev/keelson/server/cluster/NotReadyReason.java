@@ -46,10 +46,10 @@ public record NotReadyReason(Code code, String text) {
             + " automatically."),
     CORRUPT(
         "the repair of its corrupt data in %s",
-        "Keep its data, and check that disk. Its server log says what the automatic repair waits"
-            + " for, which is usually a running member with intact data. If no such member remains,"
-            + " restore a backup with `keelson snapshot restore`, or save the readable keys with"
-            + " `keelson snapshot salvage`."),
+        "Keep its data, check that disk, and start any member that is down. If the cluster has"
+            + " permanently lost its quorum, run `keelson recover` on an intact member. Without"
+            + " one, restore a backup with `keelson snapshot restore`, or save the readable keys"
+            + " with `keelson snapshot salvage`."),
     CANNOT_COMMIT(
         "a majority to store its writes: no commit for %s ms",
         "Start any member that is down. Check the WAL disks of all members, and the network"

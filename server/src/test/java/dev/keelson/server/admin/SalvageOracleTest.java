@@ -52,8 +52,14 @@ class SalvageOracleTest {
 
   @TempDir private Path folder;
   private final List<String> damage = new ArrayList<>();
+
+  @SuppressWarnings("NullAway.Init") // set for each seed
   private StorageEnvironment tools;
+
+  @SuppressWarnings("NullAway.Init") // set for each seed
   private Random random;
+
+  @SuppressWarnings("NullAway.Init") // set for each seed
   private RandomDirectory model;
 
   /** The list of a salvage. */

@@ -71,6 +71,7 @@ public final class QuotaRegister implements SizeListener {
 
   /** Switches to the store of a newly installed snapshot. */
   public void reload(MvccStore store) {
+    dirty.clear(); // of a command that has failed to read
     try (var view = store.openView()) {
       ledgers = QuotaRecords.read(view.content());
       clients.clear();
