@@ -10,6 +10,7 @@ import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.datadir.DirectoryState;
 import dev.keelson.server.datadir.RecoveryException;
 import dev.keelson.server.datadir.StorageEnvironment;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.state.apply.LogReplay;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.engine.EngineException;
@@ -78,7 +79,7 @@ public final class DirectoryRestore {
       }
     } catch (EngineException | UncheckedIOException e) {
       String problem = "failed to restore from %s: %s".formatted(source.dataDir, e.getMessage());
-      throw e instanceof EngineException engine && (engine.isDamage() || engine.isReadError())
+      throw e instanceof EngineException && StorageError.of(e).isBadFile()
           ? new CorruptDirectoryException(problem)
           : new RecoveryException(problem);
     }

@@ -15,6 +15,7 @@ import dev.keelson.server.datadir.OfflineChange;
 import dev.keelson.server.datadir.RecoveryException;
 import dev.keelson.server.datadir.StorageEnvironment;
 import dev.keelson.server.datadir.StoredData;
+import dev.keelson.server.health.StorageError;
 import dev.keelson.server.support.CloseStack;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import dev.keelson.storage.snapshot.SnapshotException;
@@ -75,7 +76,7 @@ public final class StoppedMember implements AutoCloseable {
       throw new CorruptDirectoryException(String.valueOf(e.getMessage()));
     } catch (EngineException e) {
       String problem = "cannot use %s: %s".formatted(dataDir, e.getMessage());
-      throw e.isDamage() || e.isReadError()
+      throw StorageError.of(e).isBadFile()
           ? new CorruptDirectoryException(problem)
           : new RecoveryException(problem);
     }

@@ -18,6 +18,7 @@ import dev.keelson.server.health.StorageError;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -52,7 +53,12 @@ record RepairPlanner(StartupFacts facts, Refuse refusal) {
         () ->
             facts.after(
                 new ReadCorruptData(),
-                data -> unlessItMayPass(data.hadReadError(), () -> repair(data))));
+                data ->
+                    unlessItMayPass(
+                        data.walError()
+                            .map(StorageError::of)
+                            .equals(Optional.of(StorageError.UNREADABLE)),
+                        () -> repair(data))));
   }
 
   private StartupPlan unlessItMayPass(boolean isReadError, Supplier<StartupPlan> plan) {

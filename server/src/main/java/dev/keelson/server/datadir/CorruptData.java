@@ -3,7 +3,6 @@ package dev.keelson.server.datadir;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.datadir.DirectoryState.MemberData;
-import dev.keelson.server.health.StorageError;
 import dev.keelson.server.state.apply.MemberRegister;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.engine.EngineException;
@@ -22,7 +21,7 @@ import java.util.OptionalLong;
  * @param identity with the incarnation 0 if only the WAL names the member
  * @param members as of the store's last flush
  * @param walBase present if the member has everything but its store; a replacement must reach it
- * @param hadReadError whether a read error, which may pass, has hidden the state of the WAL
+ * @param walError why the WAL or the member's identity cannot be read
  * @param needsOperator whether the data may hold writes that the cluster lacks
  * @param repairs the number of corrupt copies that earlier rejoins have left
  */
@@ -30,7 +29,7 @@ public record CorruptData(
     Optional<ServerIdentity> identity,
     Optional<MemberTable> members,
     OptionalLong walBase,
-    boolean hadReadError,
+    Optional<IOException> walError,
     boolean needsOperator,
     int repairs,
     long storeBytes,
@@ -40,17 +39,17 @@ public record CorruptData(
   public static CorruptData read(DataDirectory directory, EngineFactory engines, WalConfig wal)
       throws IOException {
     var walBase = OptionalLong.empty();
-    boolean hadReadError = false;
+    Optional<IOException> walError = Optional.empty();
     try {
       walBase = walBase(directory, engines, wal);
     } catch (IOException e) {
-      hadReadError = StorageError.of(e) == StorageError.UNREADABLE;
+      walError = Optional.of(e);
     }
     return new CorruptData(
         identity(directory),
         members(directory, engines),
         walBase,
-        hadReadError,
+        walError,
         needsOperator(directory),
         CorruptionMarker.keptCopies(directory).size(),
         storeBytes(directory),

@@ -180,7 +180,7 @@ class RepairOracleTest {
             default -> random.nextBoolean() ? Clusters.awaitLeader(cluster) : members.getFirst();
           };
       members.remove(victim);
-      var reader = Reader.values()[random.nextInt(Reader.values().length)];
+      var reader = List.of(Reader.values()).get(random.nextInt(Reader.values().length));
       System.out.printf("%s on %s, read by %s%n", fault, victim.spec().name(), reader);
       var version = writeVersion(reader == Reader.COMPARISON);
       long pid = victim.pid();
