@@ -130,8 +130,8 @@ final class Healing {
     boolean awaitsRepair =
         String.valueOf(refusal.getMessage())
             .matches(
-                ".*; (no other member (responds|offers)|a rejoin requires \\d+ other|member \\S+"
-                    + " must finish).*");
+                ".*; (no other member (responds|offers)|failed to fetch a store"
+                    + "|a rejoin requires \\d+ other|member \\S+ must finish).*");
     if (!hit.contains(member) || (refusal.exitCode() != START_AGAIN && !awaitsRepair)) {
       return false;
     }
