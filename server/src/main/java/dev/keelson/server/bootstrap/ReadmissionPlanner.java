@@ -148,6 +148,13 @@ record ReadmissionPlanner(StartupFacts facts, MemberData member) {
           "member %s (%x) was removed from the cluster; %s",
           facts.name(), id(), State.REMOVED.advice());
     }
+    // A peer responds before it has applied its WAL, which may hold this member's name.
+    if (previous.isEmpty()
+        && exclusion.state() == State.OLD_COPY
+        && table.find(id()).filter(self -> !self.isStarted()).isPresent()) {
+      return CANNOT_REJOIN_YET.because(
+          "%s: no other member knows its name yet; start the other members", reason);
+    }
     if (previous.isEmpty()) {
       return EXCLUDED.because(
           "%s, and the cluster has no member with its name%s", reason, Refusal.REPLACE_MEMBER);

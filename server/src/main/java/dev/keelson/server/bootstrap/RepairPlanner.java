@@ -65,12 +65,15 @@ record RepairPlanner(StartupFacts facts, Refuse refusal) {
     return isReadError
         ? facts.after(
             new ReadErrorAge(),
-            age ->
-                age.compareTo(Suspicion.LASTING) < 0
-                    ? Refusal.READ_ERROR.because(
-                        "%s; a read has failed, and the error may pass", cause())
-                    : plan.get())
+            age -> age.compareTo(Suspicion.LASTING) < 0 ? readError() : plan.get())
         : plan.get();
+  }
+
+  private Refuse readError() {
+    var refused =
+        Refusal.READ_ERROR.because("%s; a read has failed, and the error may pass", cause());
+    refused.exception().initCause(refusal.exception());
+    return refused;
   }
 
   private StartupPlan repair(CorruptData data) {
