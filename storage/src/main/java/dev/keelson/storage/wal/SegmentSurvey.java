@@ -80,7 +80,7 @@ final class SegmentSurvey {
     }
     reader.seek(first.end);
     if (reader.peek().isPresent()) {
-      throw new WalException.Corrupt(path, first.end, "the record belongs to another history");
+      throw new WalException.Corrupt(path, first.end, "the record belongs to another timeline");
     }
     return search(
         first.end, Optional.ofNullable(first.lastEntry).or(() -> header.map(SegmentHeader::last)));

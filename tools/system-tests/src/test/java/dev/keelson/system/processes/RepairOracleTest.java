@@ -143,7 +143,6 @@ class RepairOracleTest {
 
   /** Peers of 0.3.0 send no store, so the repair waits for the upgrade of one. */
   @Test
-  @Tag("extended")
   void corruptMemberServesAmongOlderPeersUntilOneIsUpgraded() {
     var released = ReleasedProgram.of(Release.of("c178d986"));
     ThrowingConsumer<ProcessCluster> scenario =
