@@ -1,7 +1,6 @@
 package dev.keelson.server.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.MoveLeaderRequest;
@@ -40,7 +39,7 @@ class DivergenceScenarioTest {
   @TempDir private Path directory;
 
   @Test
-  void aFollowerThatDivergedStopsAloneAndDoesNotStartAgain() throws Exception {
+  void aFollowerThatDivergedStopsAloneAndNeverServesThatStoreAgain() throws Exception {
     try (var cluster = clusterWithVictim()) {
       lead(cluster, 0);
 
@@ -48,9 +47,10 @@ class DivergenceScenarioTest {
 
       othersServe(cluster);
       cluster.stop(VICTIM);
-      assertThatThrownBy(() -> cluster.start(VICTIM, "--rejoin=false"))
-          .isInstanceOf(StartException.class)
-          .hasMessageContaining("move the data directory aside and replace the member");
+      cluster.start(VICTIM, "--rejoin=false");
+      assertThat(cluster.server(VICTIM).awaitServing()).isTrue();
+      assertThat(cluster.client(VICTIM).range("shared", true).getKvs(0).getValue().toStringUtf8())
+          .isEqualTo("value");
     }
   }
 
