@@ -336,7 +336,7 @@ class RepairOracleTest {
       flush(victim);
       try (var client = new LocalClient(victim.endpoint(), "upgrade")) {
         flip(tables(victim), version);
-        awaitLog(victim, 0, "needs a release after 0.3.0");
+        awaitLog(victim, 0, "no other member offers a store");
         client.awaitProgress();
         victim.stop();
         cluster.startAll();
