@@ -23,20 +23,23 @@ public final class Tracing implements AutoCloseable {
   private static final Duration BATCH_WITHIN = Duration.ofSeconds(5);
 
   /** A member that stops does not wait for a collector that is gone. */
-  private static final long CLOSED_WITHIN_MILLIS = 1_000;
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   private final SdkTracerProvider provider;
+  private final Duration closeTimeout;
 
-  private Tracing(SdkTracerProvider provider) {
+  private Tracing(SdkTracerProvider provider, Duration closeTimeout) {
+    this.closeTimeout = closeTimeout;
     this.provider = provider;
   }
 
   /** Traces calls from now on; the collector is connected to with the first span. */
   public static Tracing start(ServerConfig.Tracing setting) {
-    return start(setting, BATCH_WITHIN);
+    return start(setting, BATCH_WITHIN, CLOSE_TIMEOUT);
   }
 
-  static Tracing start(ServerConfig.Tracing setting, Duration exportTimeout) {
+  static Tracing start(
+      ServerConfig.Tracing setting, Duration exportTimeout, Duration closeTimeout) {
     var collector =
         OtlpGrpcSpanExporter.builder()
             .setEndpoint("http://" + setting.address())
@@ -54,7 +57,8 @@ public final class Tracing implements AutoCloseable {
             .setResource(resource(setting))
             .setSampler(Sampler.parentBased(sampler(setting.samplesPerMillion())))
             .addSpanProcessor(batches)
-            .build());
+            .build(),
+        closeTimeout);
   }
 
   private static Resource resource(ServerConfig.Tracing setting) {
@@ -79,6 +83,6 @@ public final class Tracing implements AutoCloseable {
   /** Sends what is left, if the collector takes it at once. */
   @Override
   public void close() {
-    provider.shutdown().join(CLOSED_WITHIN_MILLIS, TimeUnit.MILLISECONDS);
+    provider.shutdown().join(closeTimeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

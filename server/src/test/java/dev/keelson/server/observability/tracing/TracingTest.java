@@ -64,7 +64,9 @@ class TracingTest {
   }
 
   private Tracing tracing(int perMillion) {
-    return Tracing.start(new ServerConfig.Tracing(collector.address(), "etcd", "a", perMillion));
+    // Closing waits for the last export, which takes over a second on a busy machine.
+    var setting = new ServerConfig.Tracing(collector.address(), "etcd", "a", perMillion);
+    return Tracing.start(setting, Duration.ofMinutes(1), Duration.ofMinutes(1));
   }
 
   private static KVGrpc.KVBlockingStub kv(TestPort port) {
@@ -187,7 +189,7 @@ class TracingTest {
     collector.silent = true;
     var setting = new ServerConfig.Tracing(collector.address(), "etcd", "a", ALL);
     // The first export never times out, so a put that waited for it would never end.
-    try (var tracing = Tracing.start(setting, Duration.ofDays(1));
+    try (var tracing = Tracing.start(setting, Duration.ofDays(1), Duration.ZERO);
         var port = TestPort.start(tracing.calls())) {
       var kv = kv(port).withDeadlineAfter(Duration.ofMinutes(10));
       kv.put(PUT);
