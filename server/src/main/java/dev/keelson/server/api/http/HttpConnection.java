@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
@@ -141,6 +142,13 @@ final class HttpConnection extends ChannelDuplexHandler {
   }
 
   private void take(ChannelHandlerContext context, HttpObject object) {
+    if (object instanceof HttpRequest
+        && object.decoderResult().cause() instanceof TooLongHttpHeaderException) {
+      var unused = context.writeAndFlush(HttpHeads.tooLarge());
+      // Closing with unread input would reset the connection before the client has the response.
+      var unusedTimer = context.executor().schedule(() -> close(context), 1, TimeUnit.SECONDS);
+      return;
+    }
     if (object.decoderResult().isFailure()) {
       close(context);
       return;

@@ -1,17 +1,28 @@
 package dev.keelson.server.api.http;
 
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpHeadersFactory;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /** The memory of request heads, whose objects take far more than their bytes on the wire. */
 public final class HttpHeads {
   /** Limits what the HTTP/1.1 decoder holds of an unfinished head, which nothing else sees. */
   private static final int MAX_FIELDS = 128;
+
+  /** As in HTTP/2. */
+  private static final int MAX_BYTES = 64 << 10;
 
   /** A request, its exchange and its call. */
   private static final int REQUEST_BYTES = 3 << 10;
@@ -28,7 +39,28 @@ public final class HttpHeads {
   public static HttpServerCodec codec() {
     var headers = new LimitedHeadersFactory();
     return new HttpServerCodec(
-        new HttpDecoderConfig().setHeadersFactory(headers).setTrailersFactory(headers));
+        new HttpDecoderConfig()
+            .setMaxHeaderSize(MAX_BYTES)
+            .setHeadersFactory(headers)
+            .setTrailersFactory(headers));
+  }
+
+  /** The response to a head that exceeds a limit. The connection cannot continue. */
+  static FullHttpResponse tooLarge() {
+    var text =
+        "request headers exceed the limit of %d KiB or %d fields\n"
+            .formatted(MAX_BYTES >> 10, MAX_FIELDS);
+    var response =
+        new DefaultFullHttpResponse(
+            HttpVersion.HTTP_1_1,
+            HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
+            Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
+    response
+        .headers()
+        .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")
+        .set(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes())
+        .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+    return response;
   }
 
   /** Estimates the memory of a request without its body. */

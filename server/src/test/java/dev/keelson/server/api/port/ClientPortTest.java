@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -170,6 +171,17 @@ class ClientPortTest {
         .containsIgnoringCase("allow: GET")
         .endsWith(method.equals("HEAD") ? "\r\n\r\n" : "Method Not Allowed\n");
     assertThat(answers.substring(second)).contains("{\"health\":\"true\",\"reason\":\"\"}");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60000, 1, 200", "70000, 1, 431", "1, 130, 431"})
+  void headersHaveTheLimitOfHttp2(int bytes, int fields, int status) throws Exception {
+    var cookies = ("Cookie: " + "c".repeat(bytes) + "\r\n").repeat(fields);
+    try (var socket = connect()) {
+      socket.getOutputStream().write(ascii("GET /version HTTP/1.1\r\n" + cookies + "\r\n"));
+
+      assertThat(socket.getInputStream().readNBytes(12)).isEqualTo(ascii("HTTP/1.1 " + status));
+    }
   }
 
   @Test
