@@ -4,6 +4,7 @@ import dev.keelson.tls.CertificateRejection.Alert;
 import java.security.cert.X509CRL;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What a certificate must fulfil beside its signature: it is not revoked, has an allowed name, and
@@ -63,14 +64,15 @@ record CertificateRules(List<X509CRL> revocations, TlsSettings.Allowed allowed, 
     if (address.isEmpty() || names.isEmpty()) {
       return false;
     }
-    return lookup
-            .namesOf(address.get())
-            .map(CertifiedHosts::normal)
-            .anyMatch(found -> names.stream().anyMatch(name -> fits(name, found)))
+    Predicate<String> isCertified =
+        found -> names.stream().anyMatch(name -> fits(name, CertifiedHosts.normal(found)));
+    // Reverse DNS comes last, because many name servers drop its queries.
+    return lookup.listedNames(address.get()).stream().anyMatch(isCertified)
         || names.stream()
             .filter(name -> !name.isEmpty() && !name.startsWith("*"))
             .flatMap(name -> lookup.addressesOf(name).stream())
-            .anyMatch(found -> Arrays.equals(found, address.get()));
+            .anyMatch(found -> Arrays.equals(found, address.get()))
+        || lookup.namesOf(address.get()).anyMatch(isCertified);
   }
 
   /** In this check only, etcd lets a wildcard stand for several labels. */

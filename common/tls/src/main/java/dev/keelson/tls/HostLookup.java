@@ -12,6 +12,11 @@ interface HostLookup {
   /** All names of an address. Slow sources are asked only when the stream reaches them. */
   Stream<String> namesOf(byte[] address);
 
+  /** The names of an address in the hosts file. Asks no server. */
+  default List<String> listedNames(byte[] address) {
+    return List.of();
+  }
+
   /** The addresses of a name; none if it is unknown. */
   List<byte[]> addressesOf(String name);
 
@@ -33,6 +38,11 @@ interface HostLookup {
     @Override
     public Stream<String> namesOf(byte[] address) {
       return machine.namesOf(address);
+    }
+
+    @Override
+    public List<String> listedNames(byte[] address) {
+      return machine.listedNames(address);
     }
 
     @Override

@@ -45,7 +45,8 @@ record MachineLookup(Path hostsFile, Optional<String> dnsUrl) implements HostLoo
         .flatMap(source -> source.get().stream());
   }
 
-  private List<String> listedNames(byte[] address) {
+  @Override
+  public List<String> listedNames(byte[] address) {
     try (var lines = Files.lines(hostsFile, ISO_8859_1)) {
       return lines
           .map(line -> line.split("#", -1)[0].strip().split("\\s+", -1))

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
@@ -60,6 +61,30 @@ class PeerAddressTest {
       assertThatThrownBy(() -> check(other, "10.0.0.1"))
           .hasMessageEndingWith("the connection comes from 10.0.0.1");
     }
+  }
+
+  @Test
+  void nameThatResolvesToTheCallerNeedsNoReverseLookup() throws Exception {
+    var reversed = new ArrayList<byte[]>();
+    var lookup =
+        new HostLookup() {
+          @Override
+          public Stream<String> namesOf(byte[] address) {
+            reversed.add(address);
+            return Stream.empty();
+          }
+
+          @Override
+          public List<byte[]> addressesOf(String name) {
+            return List.of(new byte[] {10, 0, 0, 1});
+          }
+        };
+    var leaf = Draft.leaf("EC-256").with(Draft.NAMES, false, Draft.names("DNS:m1.store.test"));
+
+    new CertificateRules(List.of(), new TlsSettings.Allowed(List.of(), List.of(), false), lookup)
+        .checkCaller(ParsedCertificate.of(leaf.selfSigned()), "10.0.0.1");
+
+    assertThat(reversed).isEmpty();
   }
 
   @Test
