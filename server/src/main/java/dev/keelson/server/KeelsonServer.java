@@ -124,6 +124,8 @@ public final class KeelsonServer implements AutoCloseable {
 
   private void open(boolean waitsForRepair) throws StartException {
     var workers = new WatchedWorkers(machine.workers());
+    // Starts the JDK's thread for timeouts, which might not start later.
+    var unused = new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MILLISECONDS);
     var audit = openAuditLog();
     var certificates = watchCertificates(workers);
     var environment =

@@ -1,6 +1,7 @@
 package dev.keelson.server;
 
 import dev.keelson.machine.disk.Disk;
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.bootstrap.MemberEvents;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.datadir.CorruptionMarker;
@@ -9,6 +10,7 @@ import dev.keelson.server.health.StorageError;
 import dev.keelson.server.support.CloseStack;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -118,7 +120,7 @@ final class Termination implements MemberEvents {
       case MemberStop.Closed unused -> {}
       case MemberStop.Failed unused -> {}
     }
-    CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS)
+    CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, Runnable::run)
         .execute(
             () -> {
               if (reason.complete(how)) {
@@ -129,13 +131,16 @@ final class Termination implements MemberEvents {
 
   /** The server may still be opening. */
   private void shutDownInBackground() {
-    Thread.ofPlatform()
-        .name("keelson-stop")
-        .start(
-            () -> {
-              closeStack.awaitComplete();
-              shutDown();
-            });
+    Runnable stop =
+        () -> {
+          closeStack.awaitComplete();
+          shutDown();
+        };
+    try {
+      ThreadPool.start(Thread.ofPlatform().name("keelson-stop").unstarted(stop));
+    } catch (RejectedExecutionException e) {
+      log.error("failed to shut down: {}", e.getMessage()); // the member's command then exits
+    }
   }
 
   private void shutDown() {

@@ -4,6 +4,7 @@ import dev.keelson.api.console.BackupListing;
 import dev.keelson.api.console.BackupSpan;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.work.LowPriority;
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.backup.SavedStream.Moment;
 import dev.keelson.server.config.BackupLocation;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
@@ -43,7 +45,12 @@ public final class BackupOutline {
     var known = latest;
     long age = epochMillis.getAsLong() - known.map(BackupListing::getTimeMillis).orElse(0L);
     if (Math.abs(age) > REUSE_MILLIS && running.compareAndSet(false, true)) {
-      Thread.ofPlatform().daemon().name("keelson-backup-list").start(this::refresh);
+      try {
+        ThreadPool.start(
+            Thread.ofPlatform().daemon().name("keelson-backup-list").unstarted(this::refresh));
+      } catch (RejectedExecutionException e) {
+        running.set(false); // the next call tries again
+      }
     }
     return known;
   }

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,7 +127,11 @@ public final class CorruptionWatch implements MemberEvents, AutoCloseable {
       worker.wake();
     } else if (parts != null && !closed) {
       worker = context.workers().worker(WORKER);
-      worker.start(new Rounds(parts));
+      try {
+        worker.start(new Rounds(parts));
+      } catch (RejectedExecutionException e) {
+        context.events().memberFailed(WORKER, e);
+      }
     }
   }
 

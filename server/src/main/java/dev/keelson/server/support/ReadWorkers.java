@@ -43,6 +43,9 @@ public final class ReadWorkers implements Executor, AutoCloseable {
     if (closed) {
       throw new RejectedExecutionException("the read workers have stopped");
     }
+    if (readers.isEmpty()) {
+      startOne();
+    }
     reads.add(read);
     wakeOne();
   }
@@ -54,14 +57,18 @@ public final class ReadWorkers implements Executor, AutoCloseable {
         return;
       }
     }
-    startOne();
+    try {
+      startOne();
+    } catch (RejectedExecutionException e) {
+      // No thread can start now, so the read waits for a busy one.
+    }
   }
 
   private synchronized void startOne() {
     if (!closed && readers.size() < MAX_WORKERS) {
       var reader = new Reader(workers.worker(prefix + (readers.size() + 1)));
-      readers.add(reader);
       reader.worker.start(reader);
+      readers.add(reader);
     }
   }
 

@@ -14,7 +14,8 @@ final class WorkerThread implements Worker {
 
   private final Doorbell bell = new Doorbell();
   private final BooleanSupplier mustStayAwake = this::mustStayAwake;
-  private final Thread thread;
+  private final Thread.Builder builder;
+  private volatile @Nullable Thread thread;
 
   /** 0 for no limit. */
   private final long closeMillis;
@@ -24,20 +25,22 @@ final class WorkerThread implements Worker {
   private volatile boolean ended;
 
   WorkerThread(String name) {
-    this.thread = Thread.ofPlatform().name(name).unstarted(this::run);
+    this.builder = Thread.ofPlatform().name(name);
     this.closeMillis = 0;
   }
 
   /** See {@link Workers#abandonable}. */
   WorkerThread(String name, Duration closeTimeout) {
-    this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
+    this.builder = Thread.ofPlatform().name(name).daemon();
     this.closeMillis = Math.max(1, closeTimeout.toMillis());
   }
 
   @Override
   public void start(Round round) {
     started = round;
-    thread.start();
+    var created = builder.unstarted(this::run);
+    thread = created;
+    ThreadPool.start(created);
   }
 
   @Override
@@ -67,9 +70,10 @@ final class WorkerThread implements Worker {
     open = false;
     bell.ring();
     boolean interrupted = false;
-    while (thread.isAlive()) {
+    var running = thread;
+    while (running != null && running.isAlive()) {
       try {
-        thread.join(closeMillis);
+        running.join(closeMillis);
         break;
       } catch (InterruptedException e) {
         interrupted = true;

@@ -4,6 +4,7 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.time.SystemClock;
 import dev.keelson.machine.work.LowPriority;
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.machine.work.WorkerThreads;
 import dev.keelson.server.api.call.CallContext.Extent;
 import dev.keelson.server.api.call.RangeThreads.Length;
@@ -15,12 +16,11 @@ import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadScheduler;
 import dev.keelson.storage.mvcc.ReadView;
 import java.lang.Thread.UncaughtExceptionHandler;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -55,7 +55,7 @@ public final class ReadPool implements AutoCloseable {
   private final Supplier<ReadView> views;
 
   /**
-   * Threads start on first use.
+   * All threads but one start on first use.
    *
    * @param threadCount for long range reads; there is one more, for short ones
    */
@@ -64,15 +64,15 @@ public final class ReadPool implements AutoCloseable {
     this.views = views;
     var named = Thread.ofPlatform().daemon().uncaughtExceptionHandler(bugs);
     var threads =
-        threads(threadCount + 1, threadCount + 1, named.name("keelson-read-", 1).factory());
+        ThreadPool.of(threadCount + 1, threadCount + 1, named.name("keelson-read-", 1).factory());
+    threads.prestartCoreThread(); // queued reads rely on it if no other thread can start
     this.ranges = new RangeThreads(threads, threadCount, maxQueued, new SystemClock());
-    var hashing = threads(1, MAX_QUEUED_OF_EVERYTHING, named.name("keelson-hash").factory());
+    var hashing = ThreadPool.of(1, MAX_QUEUED_OF_EVERYTHING, named.name("keelson-hash").factory());
     var copying =
-        new ThreadPoolExecutor(
+        new ThreadPool(
             0,
             MAX_COPIES,
-            1,
-            TimeUnit.SECONDS,
+            Duration.ofSeconds(1),
             new SynchronousQueue<>(), // none waits for another, which may take hours
             named.name("keelson-save-", 1).factory()) {
           @Override
@@ -102,11 +102,6 @@ public final class ReadPool implements AutoCloseable {
     this.everything = threads;
     this.copies = threads;
     this.pools = List.of();
-  }
-
-  private static ThreadPoolExecutor threads(int count, int maxQueued, ThreadFactory factory) {
-    return new ThreadPoolExecutor(
-        count, count, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(maxQueued), factory);
   }
 
   /**

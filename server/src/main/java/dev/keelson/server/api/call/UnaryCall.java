@@ -18,6 +18,7 @@ import io.grpc.StatusException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -365,6 +366,9 @@ final class UnaryCall<Q, R> extends ScopedCall<Q, R> implements CallContext, Ans
   /** Clients repeat a read on another member after UNAVAILABLE. */
   private Status reportUnexpected(RuntimeException cause) {
     pipeline.failed(cause);
+    if (cause instanceof RejectedExecutionException) { // no thread can start now
+      return RequestPipeline.status(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    }
     return StorageError.of(cause).isBadFile()
         ? RequestPipeline.status(StatusCode.UNAVAILABLE, EtcdError.MEMBER_CORRUPT.message())
         : RequestPipeline.status(EtcdError.INTERNAL_ERROR);

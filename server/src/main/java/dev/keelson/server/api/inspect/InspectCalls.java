@@ -4,6 +4,7 @@ import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.LowPriority;
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.api.call.Access;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.ApiMethod;
@@ -17,7 +18,6 @@ import dev.keelson.storage.mvcc.ReadView;
 import io.grpc.MethodDescriptor;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -59,12 +59,9 @@ public final class InspectCalls implements AutoCloseable {
             .name("keelson-inspect")
             .uncaughtExceptionHandler((unused, bug) -> failure.callFailed(bug));
     this.thread =
-        new ThreadPoolExecutor(
+        ThreadPool.of(
             1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_QUEUED),
+            MAX_QUEUED,
             work ->
                 named.unstarted(
                     () -> {

@@ -13,6 +13,7 @@ import dev.keelson.api.usage.UsageCursor;
 import dev.keelson.api.usage.UsageRequest;
 import dev.keelson.api.usage.UsageResponse;
 import dev.keelson.machine.time.Clock;
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.ApiMethod;
@@ -25,6 +26,7 @@ import dev.keelson.server.maintenance.usage.MemberUsage;
 import dev.keelson.server.maintenance.usage.SpaceQuery;
 import dev.keelson.server.replication.PeerSurvey.Reply;
 import dev.keelson.server.replication.PeerSurvey.Status;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,8 +34,6 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,11 +52,10 @@ public final class UsageService {
    * one never reads the store, and exits when it is idle.
    */
   private final Executor loadThread =
-      new ThreadPoolExecutor(
+      new ThreadPool(
           0,
           1,
-          10,
-          TimeUnit.SECONDS,
+          Duration.ofSeconds(10),
           new ArrayBlockingQueue<>(MAX_QUEUED),
           Thread.ofPlatform().daemon().name("keelson-load").factory());
 

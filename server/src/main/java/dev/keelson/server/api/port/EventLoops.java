@@ -41,16 +41,12 @@ public record EventLoops(
           thread.setUncaughtExceptionHandler(bugs);
           return thread;
         };
-    if (Epoll.isAvailable()) {
-      return new EventLoops(
-          new MultiThreadIoEventLoopGroup(threads, factory, EpollIoHandler.newFactory()),
-          EpollServerSocketChannel.class,
-          bugs);
-    }
+    boolean epoll = Epoll.isAvailable();
+    var io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    var group = new MultiThreadIoEventLoopGroup(threads, factory, io);
+    group.forEach(loop -> loop.execute(() -> {})); // later, a thread might not start
     return new EventLoops(
-        new MultiThreadIoEventLoopGroup(threads, factory, NioIoHandler.newFactory()),
-        NioServerSocketChannel.class,
-        bugs);
+        group, epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class, bugs);
   }
 
   /** Shares a port with other listeners that ask for it. */

@@ -60,8 +60,9 @@ public final class AbandonedReplacement implements Round, AutoCloseable {
       return;
     }
     if (worker == null) {
-      worker = workers.worker(Rejoin.WORKER);
-      worker.start(this);
+      var created = workers.worker(Rejoin.WORKER);
+      created.start(this);
+      worker = created;
     } else {
       worker.wake();
     }

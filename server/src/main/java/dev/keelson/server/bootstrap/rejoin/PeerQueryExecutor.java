@@ -37,8 +37,9 @@ public final class PeerQueryExecutor implements Executor, AutoCloseable {
     }
     tasks.add(task);
     if (worker == null) {
-      worker = workers.worker(WORKER);
-      worker.start(new Rounds());
+      var created = workers.worker(WORKER);
+      created.start(new Rounds());
+      worker = created;
     } else {
       worker.wake();
     }

@@ -1,5 +1,6 @@
 package dev.keelson.server.observability.metrics;
 
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.api.http.HttpEndpoint;
 import dev.keelson.server.api.http.HttpQuery;
 import dev.keelson.server.api.http.HttpReply;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -31,12 +31,9 @@ public final class MemberMetrics implements HttpEndpoint, AutoCloseable {
 
   private final MetricSources sources;
   private final ThreadPoolExecutor thread =
-      new ThreadPoolExecutor(
+      ThreadPool.of(
           1,
-          1,
-          0,
-          TimeUnit.SECONDS,
-          new ArrayBlockingQueue<>(MAX_WAITING),
+          MAX_WAITING,
           task -> Thread.ofPlatform().name("keelson-metrics").daemon().unstarted(task));
 
   // Confined to that thread.
@@ -57,7 +54,11 @@ public final class MemberMetrics implements HttpEndpoint, AutoCloseable {
     } catch (RejectedExecutionException e) {
       query
           .reply()
-          .accept(failure(503, "too many scrapes are pending, or the member is shutting down\n"));
+          .accept(
+              failure(
+                  503,
+                  "too many scrapes are pending, no thread can start, or the member is shutting"
+                      + " down\n"));
     }
   }
 

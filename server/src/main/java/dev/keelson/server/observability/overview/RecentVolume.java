@@ -1,10 +1,12 @@
 package dev.keelson.server.observability.overview;
 
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.maintenance.space.DiskSpace;
 import dev.keelson.server.maintenance.space.DiskSpace.Volume;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,9 +29,14 @@ final class RecentVolume {
     if (!query.isDone()) {
       return Optional.empty();
     }
-    query =
-        CompletableFuture.supplyAsync(
-            this::read, Thread.ofPlatform().name("keelson-overview-disk").daemon()::start);
+    var thread = Thread.ofPlatform().name("keelson-overview-disk").daemon();
+    try {
+      query =
+          CompletableFuture.supplyAsync(
+              this::read, task -> ThreadPool.start(thread.unstarted(task)));
+    } catch (RejectedExecutionException e) {
+      return Optional.empty();
+    }
     return query
         .copy()
         .completeOnTimeout(Optional.empty(), WAIT_MILLIS, TimeUnit.MILLISECONDS)

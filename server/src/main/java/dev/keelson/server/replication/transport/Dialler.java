@@ -1,5 +1,6 @@
 package dev.keelson.server.replication.transport;
 
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.replication.transport.DisconnectReason.Cause;
 import dev.keelson.server.replication.transport.TransportConfig.Timing;
@@ -67,10 +68,12 @@ final class Dialler {
       connect(
           new InetSocketAddress(address(literal), url.get().port()), url.get(), handler, failed);
     } else {
-      Thread.ofPlatform()
-          .name("keelson-peer-lookup")
-          .daemon()
-          .start(() -> lookUp(url.get(), round, handler, failed));
+      var thread = Thread.ofPlatform().name("keelson-peer-lookup").daemon();
+      try {
+        ThreadPool.start(thread.unstarted(() -> lookUp(url.get(), round, handler, failed)));
+      } catch (RejectedExecutionException e) {
+        failed.accept(unreachable(String.valueOf(e.getMessage())));
+      }
     }
   }
 

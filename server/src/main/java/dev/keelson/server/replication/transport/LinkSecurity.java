@@ -1,5 +1,6 @@
 package dev.keelson.server.replication.transport;
 
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.replication.transport.DisconnectReason.Cause;
 import dev.keelson.server.support.log.LogLimiter;
@@ -9,13 +10,13 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,11 +56,10 @@ final class LinkSecurity implements AutoCloseable {
     this.tls = tls;
     this.limiter = limiter;
     this.verifiers =
-        new ThreadPoolExecutor(
+        new ThreadPool(
             THREADS,
             THREADS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
+            Duration.ofSeconds(IDLE_SECONDS),
             new ArrayBlockingQueue<>(2 * MAX_HANDSHAKES),
             task -> Thread.ofPlatform().daemon().name("keelson-peer-tls").unstarted(task));
     verifiers.allowCoreThreadTimeOut(true);

@@ -9,6 +9,7 @@ import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.api.timeline.RestoredState;
 import dev.keelson.machine.time.Clock;
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
 import dev.keelson.raft.Message;
@@ -34,7 +35,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -494,10 +495,11 @@ public final class NettyPeerTransport implements MemberTransport {
     }
   }
 
-  /** Its thread starts with the first task. */
+  /** Starts the thread now, because its tasks release resources and so must not be rejected. */
   private static ExecutorService threadNamed(String name, UncaughtExceptionHandler bugs) {
-    return Executors.newSingleThreadExecutor(
-        task ->
-            Thread.ofPlatform().daemon().name(name).uncaughtExceptionHandler(bugs).unstarted(task));
+    var factory = Thread.ofPlatform().daemon().name(name).uncaughtExceptionHandler(bugs).factory();
+    var pool = new ThreadPool(1, 1, Duration.ZERO, new LinkedBlockingQueue<>(), factory);
+    pool.prestartCoreThread();
+    return pool;
   }
 }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -32,9 +31,9 @@ public final class PasswordWorker implements AutoCloseable {
 
   /**
    * Whether the worker was started. It starts with the first password, which most members never
-   * get.
+   * get. Guarded by {@link #jobs}.
    */
-  private final AtomicBoolean started = new AtomicBoolean();
+  private boolean started;
 
   /**
    * Starts without work, and without a thread.
@@ -89,16 +88,16 @@ public final class PasswordWorker implements AutoCloseable {
     var waiter = new Waiter<>(answered);
     Job<T> job;
     synchronized (jobs) {
+      if (!started) {
+        worker.start(new Rounds()); // if that fails, so does this call, and the next tries again
+        started = true;
+      }
       @SuppressWarnings("unchecked") // equal keys have answers of one type
       var known = (Job<T>) jobs.computeIfAbsent(question, unused -> new Job<>(question, work));
       job = known;
       job.waiting.add(waiter);
     }
-    if (started.compareAndSet(false, true)) {
-      worker.start(new Rounds());
-    } else {
-      worker.wake();
-    }
+    worker.wake();
     return () -> leave(job, waiter);
   }
 

@@ -6,6 +6,7 @@ import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
 import dev.keelson.server.support.ReadWorkers;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 
 /**
@@ -53,13 +54,21 @@ public final class WatchWorkers implements AutoCloseable {
             history,
             limits,
             read -> scan(reporting(read)),
-            read -> reads.execute(reporting(read)),
+            read -> readPrevious(reporting(read)),
             owner::wake,
             clock,
             seed,
             progressMillis * 1_000_000);
     owner.start(new Turns());
     reader.start(new Scans());
+  }
+
+  private void readPrevious(Runnable read) {
+    try {
+      reads.execute(read);
+    } catch (RejectedExecutionException e) { // no thread can start now
+      scan(read);
+    }
   }
 
   public WatchHub hub() {

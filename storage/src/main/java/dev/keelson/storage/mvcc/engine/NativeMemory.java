@@ -1,10 +1,11 @@
 package dev.keelson.storage.mvcc.engine;
 
+import dev.keelson.machine.work.ThreadPool;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Direct buffers that are freed on {@link #close}, without a garbage collection.
@@ -18,11 +19,10 @@ public final class NativeMemory implements AutoCloseable {
 
   /** Closing a shared arena waits for all threads of the JVM, and a cache has thousands of them. */
   private static final Executor CLOSER =
-      new ThreadPoolExecutor(
+      new ThreadPool(
           0,
           1,
-          1,
-          TimeUnit.MILLISECONDS,
+          Duration.ofMillis(1),
           new LinkedBlockingQueue<>(),
           Thread.ofPlatform().daemon().name("keelson-free").factory());
 
@@ -54,7 +54,11 @@ public final class NativeMemory implements AutoCloseable {
   @Override
   public void close() {
     if (shared) {
-      CLOSER.execute(this::free);
+      try {
+        CLOSER.execute(this::free);
+      } catch (RejectedExecutionException e) { // no thread can start now
+        free();
+      }
     } else {
       free();
     }

@@ -157,8 +157,8 @@ final class RocksResources implements AutoCloseable {
         // Few files are opened at the start, and the default starts 15 threads for each family.
         .setMaxFileOpeningThreads(1)
         .setMaxBackgroundJobs(config.backgroundJobs())
+        // Not the strict mode: gVisor refuses its flags of sync_file_range, which fails the flush.
         .setBytesPerSync(WRITEBACK_BYTES)
-        .setStrictBytesPerSync(true)
         // A failed background write stops the member and is never retried (DK-stop).
         .setMaxBgErrorResumeCount(0)
         // Only an explicit flush may run before a stop: see KvEngine.close.
