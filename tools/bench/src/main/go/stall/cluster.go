@@ -64,8 +64,8 @@ func createCertificates(directory string, size int) {
 		create() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "$@"; }
 		create -subj /CN=ca -keyout ca.key -out ca.crt
 		create -subj /CN=member -keyout member.key -out member.crt -CA ca.crt -CAkey ca.key \
-			-addext basicConstraints=CA:FALSE -addext "subjectAltName=IP:$2"`,
-		directory, strings.Join(forMembers(size, host), ",IP:"))
+			-addext basicConstraints=CA:FALSE -addext "subjectAltName=IP:$2,DNS:$3"`,
+		directory, strings.Join(forMembers(size, host), ",IP:"), victimName)
 }
 
 type process struct {
@@ -97,15 +97,21 @@ type cluster struct {
 	ids       []uint64
 	cleanups  []func()
 	passwords bool
+	named     bool   // whether the victim's peer URL contains victimName
+	term      uint64 // the highest that awaitMembers or moveLeader has seen
+	bulk      *probe // the load that the current fault adds, if any
 }
 
-// Only the victim has a FUSE disk unless allDisks is set, because such a disk slows its member.
-func startCluster(o *options, store int, allDisks bool) *cluster {
+// Only the victim has a FUSE disk except in pairs, because such a disk slows its member.
+func startCluster(o *options, store int, first fault) *cluster {
 	c := &cluster{options: o, store: store, home: must(os.MkdirTemp(o.directory, storeNames[store]+"-")),
 		members: make([]*process, o.size), admins: make([]*clientv3.Client, o.size), ids: make([]uint64, o.size)}
+	if c.named = first.isLink(); c.named {
+		serveName()
+	}
 	c.cleanups = append(c.cleanups, func() { shell(`cd "$1"; rm -rf m? delay*`, c.home) })
 	for member := range c.members {
-		if member == victim || allDisks {
+		if member == victim || first.isPair() {
 			c.mountDisk(member)
 		}
 	}
@@ -161,6 +167,14 @@ func (c *cluster) url(member, port int) string {
 	return fmt.Sprintf("http://%s:%d", host(member), port)
 }
 
+// peerURL replaces the address of a named victim with this host.
+func (c *cluster) peerURL(member int, named string) string {
+	if c.named && member == victim {
+		return strings.Replace(c.url(member, 2380), host(member), named, 1)
+	}
+	return c.url(member, 2380)
+}
+
 func (c *cluster) endpoints() []string {
 	return forMembers(c.size, func(member int) string { return c.url(member, 2379) })
 }
@@ -188,15 +202,15 @@ func (c *cluster) spawn(name string, command *exec.Cmd) *process {
 
 // start passes only names, addresses and files, so that each store runs with its defaults.
 func (c *cluster) start(member int) {
-	name, client, peer := fmt.Sprint("m", member), c.url(member, 2379), c.url(member, 2380)
-	peers := forMembers(c.size, func(other int) string { return fmt.Sprintf("m%d=%s", other, c.url(other, 2380)) })
+	name, client := fmt.Sprint("m", member), c.url(member, 2379)
+	peers := forMembers(c.size, func(other int) string { return fmt.Sprintf("m%d=%s", other, c.peerURL(other, victimName)) })
 	arguments := []string{"--net=/run/netns/" + name, must(exec.LookPath(c.programs[c.store]))}
 	if c.store == keelson {
 		arguments = append(arguments, "server")
 	}
 	arguments = append(arguments, "--name="+name, "--data-dir="+c.dataDirectory(member),
 		"--listen-client-urls="+client, "--advertise-client-urls="+client,
-		"--listen-peer-urls="+peer, "--initial-advertise-peer-urls="+peer,
+		"--listen-peer-urls="+c.peerURL(member, "0.0.0.0"), "--initial-advertise-peer-urls="+c.peerURL(member, victimName),
 		"--initial-cluster="+strings.Join(peers, ","))
 	if c.tls {
 		pair := filepath.Join(c.directory, "member")
@@ -292,7 +306,7 @@ func (c *cluster) awaitMembers() error {
 			if err != nil {
 				return fmt.Errorf("failed to read from m%d: %w", member, err)
 			}
-			c.ids[member] = response.Header.MemberId
+			c.ids[member], c.term = response.Header.MemberId, max(c.term, response.Header.RaftTerm)
 		}
 		return nil
 	})
@@ -302,6 +316,7 @@ func (c *cluster) moveLeader(to int) error {
 	return c.retry(func(ctx context.Context) error {
 		// The client's own Status method would open a connection and log in each time.
 		status, err := clientv3.RetryMaintenanceClient(c.admins[to], c.admins[to].ActiveConnection()).Status(ctx, &pb.StatusRequest{})
+		c.term = max(c.term, status.GetRaftTerm())
 		if err != nil || status.Leader == c.ids[to] {
 			return err
 		}

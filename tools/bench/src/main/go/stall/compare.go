@@ -50,7 +50,7 @@ func compare(arguments []string) int {
 	flags.DurationVar(&o.interval, "interval", 50*time.Millisecond, "mean time between the calls of a row")
 	flags.DurationVar(&o.warmup, "warmup", 10*time.Second, "duration of the load before the first fault")
 	flags.DurationVar(&o.timeout, "timeout", 90*time.Second, "time limit for each step of setup and recovery")
-	pattern := flags.String("faults", "", "regular expression that selects faults, and pairs only if it contains \"pair\" (default all single faults)")
+	pattern := flags.String("faults", "", "regular expression that selects faults, but link faults and pairs only if it contains \"link\" or \"pair\" (default all other faults)")
 	sample := flags.Bool("sample", false, "run only one disk fault, one network fault and one process fault")
 	seed := flags.Uint64("seed", 1, "seed of the first round")
 	rounds := flags.Int("rounds", 3, "number of rounds")
@@ -116,13 +116,13 @@ func isolate() int {
 	return child.ProcessState.ExitCode()
 }
 
-// runSchedule uses one cluster until it needs an operator or the pairs begin, and returns the remaining faults.
+// runSchedule uses one cluster until it needs an operator or the link faults or pairs begin, and returns the remaining faults.
 func runSchedule(o *options, store int, faults []fault, results *report) []fault {
-	c := startCluster(o, store, faults[0].isPair())
+	c := startCluster(o, store, faults[0])
 	defer c.close()
 	w := newWorkload(c, strings.Split(o.clients, ","))
 	for i, f := range faults {
-		if f.isPair() != faults[0].isPair() {
+		if f.isPair() != faults[0].isPair() || f.isLink() != faults[0].isLink() {
 			return faults[i:]
 		}
 		began := time.Now()
@@ -144,6 +144,7 @@ type outcome struct {
 	probes       []*probe
 	began, ended time.Time
 	headStart    time.Duration // of the first fault of a pair
+	elections    uint64        // new Raft terms
 	invalid      error         // why the fault did not take place
 	operator     error         // why the members or clients did not recover
 }
@@ -168,13 +169,17 @@ func runFault(c *cluster, w *workload, f fault, warmUp bool) (result outcome) {
 		return result
 	}
 	result.probes, result.began = w.probes, time.Now()
+	term := c.term
 	if !f.inject(c, f) && c.exited() == nil {
 		result.invalid = errors.New("the fault had no effect")
 	}
 	if result.operator = c.awaitMembers(); result.operator == nil {
 		result.operator = w.awaitService(false)
 	}
-	result.ended = time.Now()
+	result.ended, result.elections = time.Now(), c.term-term
+	if c.bulk != nil {
+		result.probes, c.bulk = append(result.probes, c.bulk), nil
+	}
 	stopCalls()
 	if result.operator == nil {
 		result.operator = w.countLosses()

@@ -39,6 +39,11 @@ type fault struct {
 
 func (f fault) isPair() bool { return f.family == "pair" }
 
+func (f fault) isLink() bool { return f.family == "link" }
+
+// involvesLink includes the pair of link faults.
+func (f fault) involvesLink() bool { return strings.Contains(f.name, "link") }
+
 func (f fault) leader() int {
 	if f.onLeader {
 		return victim
@@ -81,7 +86,7 @@ func pairFaults(size int) (faults []fault) {
 	const follower, leader = 1, 2
 	add := func(name string, first, second cause) {
 		faults = append(faults, fault{name: "pair-" + name, family: "pair", inject: pair(first, second), peer: leader,
-			onLeader: strings.HasSuffix(name, "wal-leader"), restarts: strings.Contains(name, "kill")})
+			onLeader: strings.HasSuffix(name, "wal-leader"), restarts: strings.Contains(name, "kill") || strings.Contains(name, "port")})
 	}
 	wal := stall("wal", victim)
 	add("space-then-wal", lowSpace(follower), wal)
@@ -89,6 +94,7 @@ func pairFaults(size int) (faults []fault) {
 	add("cut-then-wal-leader", cut(host(1), host(2)), wal)
 	add("space-then-kill", lowSpace(victim), kill(follower))
 	add("wal-then-all-wals", wal, stall("wal", []int{1, 2, 3, 4}[:size-1]...))
+	add("port-then-link-burst", blockPort, narrowBurst)
 	if size == 5 {
 		add("wal-then-cut-leader", wal, cut(host(leader), fmt.Sprintf("{ %s, %s }", host(3), host(4))))
 		add("wal-then-kill-leader", wal, kill(leader))
@@ -97,7 +103,7 @@ func pairFaults(size int) (faults []fault) {
 }
 
 // schedule derives the order and the parameters of the faults from the seed. Selecting fewer faults
-// does not change their parameters. Pairs come last, and only if the selection mentions them.
+// does not change their parameters. Link faults and pairs come last, and only if the selection mentions them.
 func schedule(seed uint64, selection *regexp.Regexp, sample bool, size int) []fault {
 	if selection.String() == "self-test" {
 		return []fault{{name: "self-test", inject: deleteWrites, peer: 1}}
@@ -108,6 +114,12 @@ func schedule(seed uint64, selection *regexp.Regexp, sample bool, size int) []fa
 		faults[i].peer, faults[i].seed = 1+random.IntN(2), random.Uint64()
 	}
 	random.Shuffle(len(faults), func(i, j int) { faults[i], faults[j] = faults[j], faults[i] })
+	if strings.Contains(selection.String(), "link") {
+		for _, f := range linkFaults() {
+			f.seed = seed
+			faults = append(faults, f)
+		}
+	}
 	if strings.Contains(selection.String(), "pair") {
 		pairs := pairFaults(size)
 		for _, i := range random.Perm(len(pairs)) {
@@ -197,16 +209,18 @@ func lowSpace(member int) cause {
 
 // partition silently drops the packets between peers that match any of these nftables expressions.
 func partition(matches ...string) cause {
-	dropped := regexp.MustCompile(`packets [1-9]`)
 	return func(_ *cluster, f fault) (func() bool, func()) {
 		rules := ""
 		for _, match := range matches {
 			rules += fmt.Sprintf("add rule faults peers %s counter drop;", match)
 		}
 		shell(`nft "$1"`, strings.NewReplacer("VICTIM", host(victim), "PEER", host(f.peer)).Replace(rules))
-		return func() bool { return dropped.MatchString(shell("nft list chain faults peers")) },
-			func() { shell("nft flush chain faults peers") }
+		return countedPackets, func() { shell("nft flush chain faults peers") }
 	}
+}
+
+func countedPackets() bool {
+	return regexp.MustCompile(`packets [1-9]`).MatchString(shell("nft list chain faults peers"))
 }
 
 // cut drops the packets between two addresses, or sets of addresses, in both directions.

@@ -15,9 +15,10 @@ func TestPairsRunOnlyOnRequest(t *testing.T) {
 		{"", false, 3, 25, 0},
 		{"", true, 5, 3, 0},
 		{"kill", false, 5, 2, 0},
-		{"^pair-", false, 3, 0, 5},
-		{"^pair-", false, 5, 0, 7},
-		{"^pair-|", false, 5, 25, 7},
+		{"^pair-", false, 3, 0, 6},
+		{"^pair-", false, 5, 0, 8},
+		{"^pair-|", false, 5, 25, 8},
+		{"^link-|^pair-port", false, 3, 5, 1},
 	} {
 		var got []bool
 		for _, f := range schedule(1, regexp.MustCompile(test.pattern), test.sample, test.size) {

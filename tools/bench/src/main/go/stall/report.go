@@ -27,11 +27,12 @@ const (
 	silence
 	endedStreams
 	lostSessions
+	elections
 	operator
 	columns
 )
 
-var titles = [columns]string{"lost writes", "calls", "failed", "failed after 5 s", "slowest ms", "silence ms", "ended streams", "lost sessions", "operator"}
+var titles = [columns]string{"lost writes", "calls", "failed", "failed after 5 s", "slowest ms", "silence ms", "ended streams", "lost sessions", "elections", "operator"}
 
 // figures lacks the columns that do not apply to a probe.
 type figures map[column]float64
@@ -66,6 +67,9 @@ func (r *report) add(store int, f fault, result outcome) {
 	var all []figures
 	for _, p := range result.probes {
 		measured, errors := measure(p, result)
+		if f.involvesLink() && result.operator == nil { // Other faults call for an election.
+			measured[elections] = float64(result.elections)
+		}
 		all = append(all, measured)
 		if measured[lostWrites] > 0 {
 			note(store == keelson, fmt.Sprintf("%s lost %.0f writes", p.name, measured[lostWrites]))
@@ -141,7 +145,7 @@ func measure(p *probe, result outcome) (figures, map[string][]time.Duration) {
 		raise(silence, result.ended.Sub(heard))
 	}
 	switch {
-	case result.operator != nil: // The losses are unknown.
+	case result.operator != nil || p.name == bulkPut: // The losses are unknown.
 	case p.session != nil:
 		f[lostSessions] = count[p.sessionLost]
 	default:
@@ -162,7 +166,7 @@ func (c column) summarize(rounds []figures) (value float64, known bool) {
 	switch n := len(values); {
 	case n == 0:
 		return 0, false
-	case c == lostWrites || c == endedStreams || c == lostSessions || c == operator:
+	case c == lostWrites || c == endedStreams || c == lostSessions || c == elections || c == operator:
 		return values[n-1], true
 	default:
 		return (values[(n-1)/2] + values[n/2]) / 2, true

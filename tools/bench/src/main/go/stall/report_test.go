@@ -83,6 +83,19 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
+func TestElectionsCountOnlyInLinkFaults(t *testing.T) {
+	for name, worse := range map[string]bool{"link-burst": true, "wal-long-leader": false} {
+		results, elected := newReport(io.Discard), tenSeconds()
+		elected.elections = 1
+		results.add(etcd, fault{name: name}, tenSeconds())
+		results.add(keelson, fault{name: name}, elected)
+		var table strings.Builder
+		if results.print(&table); strings.Contains(table.String(), "WORSE") != worse {
+			t.Errorf("%s:\n%s", name, &table)
+		}
+	}
+}
+
 func TestLateFailuresCountFromTheSecondFault(t *testing.T) {
 	result := tenSeconds(1, 7, 8, 9)
 	result.headStart = 3 * time.Second

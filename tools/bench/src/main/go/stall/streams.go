@@ -60,7 +60,7 @@ func (w *workload) openPlainStreams(ctx context.Context, name string, open opene
 		return err
 	}
 	if err := w.retry(func(attempt context.Context) error {
-		lease, err := w.admins[victim].Grant(attempt, sessionTTL)
+		lease, err := w.admins[victim].Grant(attempt, w.ttl)
 		if err == nil {
 			holder.lease, holder.session = lease.ID, ctx
 		}
@@ -68,9 +68,10 @@ func (w *workload) openPlainStreams(ctx context.Context, name string, open opene
 	}); err != nil {
 		return err
 	}
+	period := time.Duration(w.ttl) * time.Second / 3
 	go holder.keepOpen(ctx, open, pb.Lease_LeaseKeepAlive_FullMethodName, func(s stream) error {
 		renew := func() { _ = s.SendMsg(&pb.LeaseKeepAliveRequest{ID: int64(holder.lease)}) }
-		for renew(); ; time.AfterFunc(sessionTTL*time.Second/3, renew) {
+		for renew(); ; time.AfterFunc(period, renew) {
 			var response pb.LeaseKeepAliveResponse
 			if err := s.RecvMsg(&response); err != nil {
 				return err

@@ -64,6 +64,7 @@ type workload struct {
 	putters      map[string]putter
 	openers      map[string]opener // of all other clients
 	token        string            // for the clients in other processes; empty without authentication
+	ttl          int64             // of the sessions
 	probes       []*probe
 	keys         atomic.Int64
 	acknowledged sync.Map // the name of the probe, by key
@@ -124,7 +125,10 @@ func (w *workload) addProbe(name string, call call) *probe {
 
 // prepare creates the probes for a fault. Their watches and sessions last as long as the context.
 func (w *workload) prepare(ctx context.Context, f fault) error {
-	w.probes = nil
+	w.probes, w.ttl = nil, sessionTTL
+	if f.isLink() && !f.restarts {
+		w.ttl = sessionTTL / 2 // A burst delays renewals for only a few seconds at a time.
+	}
 	for _, name := range slices.Sorted(maps.Keys(w.putters)) {
 		client := w.goClients[name]
 		if client == nil && f.restarts && len(w.goClients) > 0 {
@@ -194,7 +198,7 @@ func (w *workload) openStreams(ctx context.Context, name string, client *clientv
 		if len(plain.since(time.Time{})) == 0 || len(strict.since(time.Time{})) == 0 {
 			return fmt.Errorf("a watch was not created")
 		}
-		lease, err := client.Grant(attempt, sessionTTL)
+		lease, err := client.Grant(attempt, w.ttl)
 		if err != nil {
 			return err
 		}
@@ -239,9 +243,11 @@ func (p *probe) watch(ctx context.Context, client *clientv3.Client) {
 	}
 }
 
-func (p *probe) callOnce() {
+func (p *probe) callOnce() { p.callWithin(deadline) }
+
+func (p *probe) callWithin(timeout time.Duration) {
 	began := time.Now()
-	ctx, cancel := context.WithTimeout(background, deadline)
+	ctx, cancel := context.WithTimeout(background, timeout)
 	defer cancel()
 	member, err := p.call(ctx)
 	p.record(began, member, err)
@@ -256,9 +262,9 @@ func (w *workload) startCalls(f fault) (stop func()) {
 		random := rand.New(rand.NewPCG(f.seed, uint64(i)))
 		calls.Go(func() {
 			for ; p.call != nil && !stopped.Load(); time.Sleep(around(w.interval, random)) {
-				if f.restarts && !f.isPair() {
+				if f.restarts && (!f.isPair() || f.involvesLink()) {
 					// Each waiting call would log in again, and the password checks could saturate the machine.
-					// In a pair, however, one call to a hung WAL would silence the whole row.
+					// In other pairs, however, one call to a hung WAL would silence the whole row.
 					p.callOnce()
 				} else {
 					calls.Go(p.callOnce)
