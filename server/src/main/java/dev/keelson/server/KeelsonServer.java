@@ -28,6 +28,7 @@ import dev.keelson.server.observability.tracing.Tracing;
 import dev.keelson.server.observability.watchdog.Watchdog;
 import dev.keelson.server.observability.watchdog.WatchedWorkers;
 import dev.keelson.server.replication.ShutdownLeaderTransfer;
+import dev.keelson.server.replication.transport.MemberQuery;
 import dev.keelson.server.replication.transport.MemberTransport;
 import dev.keelson.server.replication.transport.NettyPeerTransport;
 import dev.keelson.server.support.CloseStack;
@@ -132,7 +133,10 @@ public final class KeelsonServer implements AutoCloseable {
         new MemberEnvironment(
             machine.with(workers),
             RaftNode::restore,
-            new NetworkMemberLookup(certificates.peers(), SrvRecords.OF_MACHINE, waitsForRepair),
+            new NetworkMemberLookup(
+                new MemberQuery(certificates.peers(), PeerTransportSettings.originOf(config)),
+                SrvRecords.OF_MACHINE,
+                waitsForRepair),
             (identity, peers) -> createTransport(identity, peers, certificates),
             termination);
     runtime = MemberRuntime.open(config, environment);

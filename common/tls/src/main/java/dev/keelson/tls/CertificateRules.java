@@ -10,9 +10,17 @@ import java.util.function.Predicate;
  * What a certificate must fulfil beside its signature: it is not revoked, has an allowed name, and
  * is valid for the host that it comes from.
  */
-record CertificateRules(List<X509CRL> revocations, TlsSettings.Allowed allowed, HostLookup lookup) {
+record CertificateRules(
+    List<X509CRL> revocations,
+    TlsSettings.Allowed allowed,
+    HostLookup lookup,
+    CallerLookups callers) {
   CertificateRules {
     revocations = List.copyOf(revocations);
+  }
+
+  CertificateRules(List<X509CRL> revocations, TlsSettings.Allowed allowed, HostLookup lookup) {
+    this(revocations, allowed, lookup, new CallerLookups());
   }
 
   /** TL3, TL4: for both sides of a connection. */
@@ -59,7 +67,7 @@ record CertificateRules(List<X509CRL> revocations, TlsSettings.Allowed allowed, 
         "the certificate is valid for " + hosts + ", but the connection comes from " + remote);
   }
 
-  private boolean leadsTo(List<String> names, String remote) {
+  private boolean leadsTo(List<String> names, String remote) throws CertificateRejection {
     var address = CertifiedHosts.address(remote);
     if (address.isEmpty() || names.isEmpty()) {
       return false;
@@ -68,11 +76,14 @@ record CertificateRules(List<X509CRL> revocations, TlsSettings.Allowed allowed, 
         found -> names.stream().anyMatch(name -> fits(name, CertifiedHosts.normal(found)));
     // Reverse DNS comes last, because many name servers drop its queries.
     return lookup.listedNames(address.get()).stream().anyMatch(isCertified)
-        || names.stream()
-            .filter(name -> !name.isEmpty() && !name.startsWith("*"))
-            .flatMap(name -> lookup.addressesOf(name).stream())
-            .anyMatch(found -> Arrays.equals(found, address.get()))
-        || lookup.namesOf(address.get()).anyMatch(isCertified);
+        || callers.check(
+            String.join(",", names) + " and " + remote,
+            () ->
+                names.stream()
+                        .filter(name -> !name.isEmpty() && !name.startsWith("*"))
+                        .flatMap(name -> lookup.addressesOf(name).stream())
+                        .anyMatch(found -> Arrays.equals(found, address.get()))
+                    || lookup.namesOf(address.get()).anyMatch(isCertified));
   }
 
   /** In this check only, etcd lets a wildcard stand for several labels. */

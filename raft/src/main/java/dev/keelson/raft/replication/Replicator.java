@@ -134,12 +134,13 @@ public final class Replicator {
     }
   }
 
-  /** An append or its answer was lost. An empty one finds out how far the follower really is. */
+  /**
+   * An append or its answer may be lost. An empty one finds out how far the follower really is. On
+   * a narrow link the append may still be in transit, and copies of it would fill the link.
+   */
   private void probeStalled(Progress peer) {
     if (peer.nextIndex() < log.firstIndex()) {
       shipSnapshot(peer);
-    } else if (peer.state() == ProgressState.PROBE) {
-      sendEvenIfEmpty(peer);
     } else {
       send(peer, List.of());
     }

@@ -34,13 +34,8 @@ public record NetworkMemberLookup(MemberQuery query, SrvRecords records, boolean
     implements MemberLookup {
   private static final Logger log = LoggerFactory.getLogger(NetworkMemberLookup.class);
 
-  public NetworkMemberLookup(
-      Optional<TlsContexts> tls, SrvRecords records, boolean waitsForRepair) {
-    this(new MemberQuery(tls), records, waitsForRepair);
-  }
-
   public NetworkMemberLookup(Optional<TlsContexts> tls) {
-    this(tls, SrvRecords.OF_MACHINE, false);
+    this(new MemberQuery(tls), SrvRecords.OF_MACHINE, false);
   }
 
   Optional<TlsContexts> tls() {
@@ -54,7 +49,7 @@ public record NetworkMemberLookup(MemberQuery query, SrvRecords records, boolean
 
   @Override
   public void fetch(SnapshotFetch fetch, long peer, String peerUrl) throws IOException {
-    fetch.from(peer, peerUrl, tls());
+    fetch.from(peer, peerUrl, tls(), query.origin());
   }
 
   @Override

@@ -3,7 +3,9 @@ package dev.keelson.server.bootstrap;
 import dev.keelson.server.api.http.ApiVersions;
 import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.replication.transport.Origin;
 import dev.keelson.server.replication.transport.TransportConfig;
+import java.util.Optional;
 
 /** Translates a member's flags into the settings of the peer transport. */
 public final class PeerTransportSettings {
@@ -13,6 +15,14 @@ public final class PeerTransportSettings {
     var urls = config.listeners().listenPeerUrls().stream().map(MemberUrl::toString).toList();
     return TransportConfig.defaults(urls, ApiVersions.SERVER)
         .withSnapshotBytesPerSecond(config.resources().snapshotSendBytesPerSecond())
-        .withReusePort(config.connections().reusePort());
+        .withReusePort(config.connections().reusePort())
+        .withOrigin(originOf(config));
+  }
+
+  public static Origin originOf(ServerConfig config) {
+    var urls = config.listeners().advertisePeerUrls().stream().map(MemberUrl::toString).toList();
+    return config.connections().dialsFromAdvertised()
+        ? Origin.bound(urls)
+        : new Origin(urls, Optional.empty());
   }
 }

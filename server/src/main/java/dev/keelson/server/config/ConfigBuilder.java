@@ -57,7 +57,11 @@ final class ConfigBuilder {
 
   /** Warnings about the configuration that was built, one line each. */
   List<String> warnings() {
-    return Stream.of(addresses.warnings(), tls.warnings(), limitWarnings)
+    return Stream.of(
+            addresses.warnings(),
+            tls.warnings(),
+            limitWarnings,
+            FeatureGates.warnings(settings.text(Flag.FEATURE_GATES)))
         .flatMap(List::stream)
         .toList();
   }
@@ -187,11 +191,17 @@ final class ConfigBuilder {
   private ServerConfig.Connections connections() throws ConfigException {
     long interval = duration(Flag.GRPC_KEEPALIVE_INTERVAL);
     long timeout = duration(Flag.GRPC_KEEPALIVE_TIMEOUT);
+    String gates = settings.text(Flag.FEATURE_GATES);
+    var mistake = FeatureGates.mistakeIn(gates);
+    if (mistake.isPresent()) {
+      throw settings.refuse(Flag.FEATURE_GATES, mistake.get());
+    }
     return new ServerConfig.Connections(
         typed.isOn(Flag.SOCKET_REUSE_PORT),
         duration(Flag.GRPC_KEEPALIVE_MIN_TIME),
         timeout == 0 ? 0 : interval,
-        timeout);
+        timeout,
+        FeatureGates.setsLocalAddress(gates));
   }
 
   private ServerConfig.Warnings warningTimes() throws ConfigException {

@@ -135,7 +135,7 @@ final class ConfigFile {
     }
     String text = scalar(key, value);
     String flagName = FileKey.flagName(path).orElse(path);
-    var refusal = dialect.refusal(flagName, etcds.orElse(EtcdFlag.OFF), text);
+    var refusal = dialect.refusal(etcds.orElse(EtcdFlag.OFF), text);
     if (refusal.isPresent()) {
       throw refuse("'" + key + "' " + refusal.get());
     }

@@ -35,15 +35,13 @@ enum Dialect {
    * Why a value of a setting that does not exist here is refused, to be put behind its name; empty
    * if it is accepted.
    */
-  Optional<String> refusal(String flagName, EtcdFlag flag, String value) {
+  Optional<String> refusal(EtcdFlag flag, String value) {
     if (flag.asksForNothing(value)) {
       return Optional.empty();
     }
     if (this == KEELSON || !flag.mayBeMissing()) {
       return Optional.of("is an etcd setting that this version of Keelson does not support");
     }
-    return flagName.equals(FeatureGates.FLAG)
-        ? FeatureGates.mistakeIn(value)
-        : flag.mistakeIn(value);
+    return flag.mistakeIn(value);
   }
 }

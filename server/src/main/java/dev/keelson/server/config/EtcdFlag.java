@@ -83,7 +83,6 @@ record EtcdFlag(boolean isSwitch, Other other, List<String> atRest) {
           Map.entry("experimental-initial-corrupt-check", OFF),
           Map.entry("experimental-stop-grpc-service-on-defrag", OFF),
           Map.entry("experimental-txn-mode-write-with-shared-buffer", ON),
-          Map.entry("feature-gates", NONE),
           Map.entry("initial-election-tick-advance", ON),
           Map.entry("log-package-levels", NONE),
           Map.entry("logger", value("zap")),

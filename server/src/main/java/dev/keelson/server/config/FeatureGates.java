@@ -1,17 +1,17 @@
 package dev.keelson.server.config;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * etcd's feature gates, {@code Name=true,...}. They switch details of etcd's own program; only
- * their spelling is checked here.
+ * etcd's feature gates, {@code Name=true,...}. All but one switch details of etcd's own program.
  */
 final class FeatureGates {
-  static final String FLAG = "feature-gates";
-
+  private static final String LOCAL_ADDRESS = "SetMemberLocalAddr";
   private static final String CHECKPOINT = "LeaseCheckpoint";
   private static final String CHECKPOINT_PERSIST = "LeaseCheckpointPersist";
   private static final Set<String> NAMES =
@@ -24,7 +24,7 @@ final class FeatureGates {
           "TxnModeWriteWithSharedBuffer",
           CHECKPOINT,
           CHECKPOINT_PERSIST,
-          "SetMemberLocalAddr",
+          LOCAL_ADDRESS,
           "FastLeaseKeepAlive",
           "PriorityRequest");
 
@@ -32,7 +32,29 @@ final class FeatureGates {
 
   /** What is wrong with the value of the flag; empty if nothing is. */
   static Optional<String> mistakeIn(String value) {
-    var gates = new HashMap<String, Boolean>();
+    return read(value, new HashMap<>());
+  }
+
+  static boolean setsLocalAddress(String value) {
+    return isOn(parse(value), LOCAL_ADDRESS);
+  }
+
+  static List<String> warnings(String value) {
+    var ignored =
+        parse(value).keySet().stream().filter(name -> !name.equals(LOCAL_ADDRESS)).toList();
+    return ignored.isEmpty()
+        ? List.of()
+        : List.of(
+            "ignored feature gates that have no effect in Keelson: " + String.join(", ", ignored));
+  }
+
+  private static Map<String, Boolean> parse(String value) {
+    var gates = new LinkedHashMap<String, Boolean>();
+    var unused = read(value, gates);
+    return gates;
+  }
+
+  private static Optional<String> read(String value, Map<String, Boolean> gates) {
     for (String part : value.split(",", -1)) {
       int equals = part.indexOf('=');
       String name = part.substring(0, equals < 0 ? part.length() : equals).strip();

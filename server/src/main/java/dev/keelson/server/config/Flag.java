@@ -51,6 +51,12 @@ public enum Flag {
       "socket-reuse-address",
       "false",
       "accepted for etcd compatibility; listeners always set SO_REUSEADDR"),
+  FEATURE_GATES(
+      Section.MEMBER,
+      "feature-gates",
+      "",
+      "etcd's feature gates; only SetMemberLocalAddr=true has an effect: connect to peers from the"
+          + " advertised IP address"),
 
   CLUSTER_NAME(
       Section.CLUSTER,

@@ -33,7 +33,7 @@ final class Flags {
       if (etcds.isPresent()) {
         boolean isSwitch = etcds.get().isSwitch();
         String value = equals < 0 ? valueAfter(name, isSwitch, words) : word.substring(equals + 1);
-        var refusal = dialect.refusal(name, etcds.get(), value);
+        var refusal = dialect.refusal(etcds.get(), value);
         if (refusal.isPresent()) {
           throw ConfigException.badUsage("flag --" + name + " " + refusal.get());
         }
@@ -43,6 +43,10 @@ final class Flags {
       Flag flag = find(dialect, name);
       boolean isSwitch = flag.isBoolean();
       String value = equals < 0 ? valueAfter(name, isSwitch, words) : word.substring(equals + 1);
+      var mistake = FeatureGates.mistakeIn(flag == Flag.FEATURE_GATES ? value : "");
+      if (mistake.isPresent()) {
+        throw ConfigException.badUsage("flag --" + name + " " + mistake.get());
+      }
       given.put(flag, new Settings.Given(isSwitch ? bool(flag, value) : value, "--" + name));
     }
     return new Settings(given);

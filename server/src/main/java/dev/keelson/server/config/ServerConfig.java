@@ -185,9 +185,20 @@ public record ServerConfig(
    * @param leastPingNanos that a client must leave between two pings
    * @param pingNanos of a client's silence until the member pings it; 0 for never
    * @param pingTimeoutNanos for its answer
+   * @param dialsFromAdvertised whether connections to peers use the advertised address as their
+   *     source
    */
   public record Connections(
-      boolean reusePort, long leastPingNanos, long pingNanos, long pingTimeoutNanos) {}
+      boolean reusePort,
+      long leastPingNanos,
+      long pingNanos,
+      long pingTimeoutNanos,
+      boolean dialsFromAdvertised) {
+    public Connections(
+        boolean reusePort, long leastPingNanos, long pingNanos, long pingTimeoutNanos) {
+      this(reusePort, leastPingNanos, pingNanos, pingTimeoutNanos, false);
+    }
+  }
 
   /** What takes longer is logged: applying a batch of writes, and answering a unary call. */
   public record Warnings(long applyNanos, long callNanos) {}

@@ -108,7 +108,7 @@ final class Variables {
     if (ignored.has("--" + name)) {
       throw refuseBoth(variable, name);
     }
-    var refusal = dialect.refusal(name, etcds.get(), value);
+    var refusal = dialect.refusal(etcds.get(), value);
     if (refusal.isPresent()) {
       throw ConfigException.invalid("%s=%s %s".formatted(variable, value, refusal.get()));
     }

@@ -97,6 +97,7 @@ public final class Diagnosis {
     found.addAll(QuotaChecks.rejecting(cluster));
     found.addAll(BackupChecks.of(cluster));
     found.addAll(AddressChecks.ofTakeovers(cluster));
+    found.addAll(PeerNetwork.of(cluster));
     Growth.of(cluster).ifPresent(found::add);
     var leader = cluster.leader().map(ExaminedMember::name);
     for (var member : cluster.members()) {

@@ -1,5 +1,6 @@
 package dev.keelson.server.observability.metrics;
 
+import dev.keelson.server.replication.transport.DialProblem;
 import dev.keelson.server.replication.transport.PeerStats;
 import java.util.List;
 import java.util.function.Consumer;
@@ -56,6 +57,11 @@ record NetworkMeters(MetricSources sources) {
         "Bytes queued for sending to each peer.",
         List.of("peer"),
         each(PeerStats::queuedBytes));
+    families.gauges(
+        "keelson_peer_dial_problem",
+        "1 while this member has this problem when it dials the peer, otherwise 0.",
+        List.of("peer", "problem"),
+        this::dialProblems);
     families.counter(
         "keelson_member_replacements_total",
         "Number of members that this member, as leader, replaced automatically after data"
@@ -70,6 +76,14 @@ record NetworkMeters(MetricSources sources) {
         "etcd_network_client_grpc_sent_bytes_total",
         "Bytes of gRPC responses sent to clients.",
         calls::sentBytes);
+  }
+
+  private void dialProblems(MetricFamilies.Sink sink) {
+    for (var peer : sources.peers().get()) {
+      for (var problem : DialProblem.values()) {
+        sink.value(peer.problems().contains(problem) ? 1 : 0, hex(peer.peer()), problem.id());
+      }
+    }
   }
 
   private Consumer<MetricFamilies.Sink> each(ToDoubleFunction<PeerStats> number) {

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongConsumer;
+import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -27,23 +27,18 @@ final class Acceptor {
 
   private final TransportContext context;
   private final LongFunction<PeerCounters> counters;
-  private final LongConsumer heardFrom;
+  private final LongFunction<Optional<PeerLink>> links;
   private final PeerClaims claims;
   private final Map<InboundPeer, FrameConnection> inbound = new LinkedHashMap<>();
 
-  /**
-   * Accepts for one transport.
-   *
-   * @param heardFrom called for every peer that has connected
-   */
   Acceptor(
       TransportContext context,
       LongFunction<PeerCounters> counters,
-      LongConsumer heardFrom,
+      LongFunction<Optional<PeerLink>> links,
       PeerClaims claims) {
     this.context = context;
     this.counters = counters;
-    this.heardFrom = heardFrom;
+    this.links = links;
     this.claims = claims;
   }
 
@@ -89,7 +84,17 @@ final class Acceptor {
     } else {
       claims.remove(hello.getFromMember());
     }
-    heardFrom.accept(hello.getFromMember());
+    links.apply(hello.getFromMember()).ifPresent(PeerLink::onAccepted);
+  }
+
+  /** The peer's Raft connection has ended. */
+  void lost(long peer) {
+    links.apply(peer).ifPresent(PeerLink::onAcceptedClosed);
+  }
+
+  /** The connection now has another handler. */
+  void release(InboundPeer handler) {
+    inbound.remove(handler);
   }
 
   void refused(FrameConnection connection, Hello hello, Refusal refusal) {

@@ -1,9 +1,9 @@
 package dev.keelson.server.replication.transport;
 
+import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.replication.transport.DisconnectReason.Cause;
-import dev.keelson.server.replication.transport.TransportConfig.Timing;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.NetUtil;
 import java.net.ConnectException;
@@ -13,7 +13,7 @@ import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Opens connections to a member: its URLs in turn, and of each name its addresses in turn. Belongs
@@ -25,12 +25,25 @@ final class Dialler {
 
   private final Sockets sockets;
   private final AddressLookup lookup;
-  private final Timing timing;
+  private final TransportConfig config;
+  private final Clock clock;
 
-  Dialler(Sockets sockets, AddressLookup lookup, Timing timing) {
+  /** Is told on the event loop how far an attempt has come. */
+  interface Listener {
+    /** The host has these addresses, none if its name does not resolve. */
+    void onResolved(List<InetAddress> addresses, long lookupMillis);
+
+    /** The other side has accepted the connection. TLS may still fail. */
+    void onReached();
+
+    void onFailed(DisconnectReason reason);
+  }
+
+  Dialler(Sockets sockets, AddressLookup lookup, TransportConfig config, Clock clock) {
     this.sockets = sockets;
     this.lookup = lookup;
-    this.timing = timing;
+    this.config = config;
+    this.clock = clock;
   }
 
   /**
@@ -38,71 +51,95 @@ final class Dialler {
    *
    * @param attempt counts up; chooses the URL and the address
    * @param handler gets the connection, if there is one
-   * @param failed gets the reason, if there is none
    */
-  void dial(
-      List<String> urls, int attempt, FrameHandler handler, Consumer<DisconnectReason> failed) {
+  void dial(List<String> urls, int attempt, FrameHandler handler, Listener listener) {
     if (urls.isEmpty()) {
-      failed.accept(unreachable("the member has no peer URL"));
+      listener.onFailed(unreachable("the member has no peer URL"));
       return;
     }
     String text = urls.get(Math.floorMod(attempt, urls.size()));
     var url = PeerUrl.parse(text);
     if (url.isEmpty()) {
-      failed.accept(unreachable("peer URL " + text + " is not http://host:port"));
+      listener.onFailed(unreachable("peer URL " + text + " is not http://host:port"));
       return;
     }
     var obstacle = sockets.security().obstacle(url.get());
     if (obstacle.isPresent()) {
-      failed.accept(new DisconnectReason(Cause.NOT_SECURED, obstacle.get()));
+      listener.onFailed(new DisconnectReason(Cause.NOT_SECURED, obstacle.get()));
       return;
     }
     if (url.get().isSocketFile()) {
-      connect(sockets.fileAddress(url.get()), url.get(), handler, failed);
+      connect(sockets.fileAddress(url.get()), url.get(), handler, listener);
       return;
     }
     int round = Math.floorDiv(attempt, urls.size());
     var literal = NetUtil.createByteArrayFromIpAddressString(url.get().host());
     // The bytes lack the zone of a link-local address, which the lookup keeps.
     if (literal != null && !url.get().host().contains("%")) {
-      connect(
-          new InetSocketAddress(address(literal), url.get().port()), url.get(), handler, failed);
+      onResolved(url.get(), List.of(address(literal)), 0, round, handler, listener);
     } else {
       var thread = Thread.ofPlatform().name("keelson-peer-lookup").daemon();
       try {
-        ThreadPool.start(thread.unstarted(() -> lookUp(url.get(), round, handler, failed)));
+        ThreadPool.start(thread.unstarted(() -> lookUp(url.get(), round, handler, listener)));
       } catch (RejectedExecutionException e) {
-        failed.accept(unreachable(String.valueOf(e.getMessage())));
+        listener.onFailed(unreachable(String.valueOf(e.getMessage())));
       }
     }
   }
 
-  private void lookUp(
-      PeerUrl url, int round, FrameHandler handler, Consumer<DisconnectReason> failed) {
-    Runnable next;
+  private void lookUp(PeerUrl url, int round, FrameHandler handler, Listener listener) {
+    long began = clock.nanoTime();
+    var addresses = addressesOf(url.host());
+    long millis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - began);
     try {
-      var addresses = lookup.lookUp(url.host());
-      var address = addresses.get(Math.floorMod(round, addresses.size()));
-      next = () -> connect(new InetSocketAddress(address, url.port()), url, handler, failed);
-    } catch (UnknownHostException e) {
-      next = () -> failed.accept(unreachable("failed to resolve host " + url.host()));
-    }
-    try {
-      sockets.loop().execute(next);
+      sockets
+          .loop()
+          .execute(
+              TransportContext.loudly(
+                  () -> onResolved(url, addresses, millis, round, handler, listener)));
     } catch (RejectedExecutionException e) {
       // The transport has stopped meanwhile, and needs no answer.
     }
   }
 
+  private List<InetAddress> addressesOf(String host) {
+    try {
+      return lookup.lookUp(host);
+    } catch (UnknownHostException e) {
+      return List.of();
+    }
+  }
+
+  private void onResolved(
+      PeerUrl url,
+      List<InetAddress> addresses,
+      long millis,
+      int round,
+      FrameHandler handler,
+      Listener listener) {
+    listener.onResolved(addresses, millis);
+    if (addresses.isEmpty()) {
+      listener.onFailed(
+          new DisconnectReason(Cause.UNRESOLVED, "failed to resolve host " + url.host()));
+    } else {
+      var address = addresses.get(Math.floorMod(round, addresses.size()));
+      connect(new InetSocketAddress(address, url.port()), url, handler, listener);
+    }
+  }
+
   private void connect(
-      SocketAddress address, PeerUrl url, FrameHandler handler, Consumer<DisconnectReason> failed) {
-    sockets
-        .dialler(url, timing.connectTimeout(), handler, failed)
+      SocketAddress address, PeerUrl url, FrameHandler handler, Listener listener) {
+    var bootstrap =
+        sockets.dialler(url, config.timing().connectTimeout(), handler, listener::onFailed);
+    config.origin().sourceFor(address).ifPresent(bootstrap::localAddress);
+    bootstrap
         .connect(address)
         .addListener(
             (ChannelFuture future) -> {
-              if (!future.isSuccess()) {
-                failed.accept(reasonOf(future.cause()));
+              if (future.isSuccess()) {
+                listener.onReached();
+              } else {
+                listener.onFailed(reasonOf(future.cause()));
               }
             });
   }

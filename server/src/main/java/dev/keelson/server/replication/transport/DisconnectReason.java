@@ -9,6 +9,8 @@ record DisconnectReason(Cause cause, String detail) {
     CLOSED_BY_PEER("closed-by-peer"),
     /** The network or the machine failed it. */
     IO_ERROR("io-error"),
+    /** The host name of the peer does not resolve. */
+    UNRESOLVED("unresolved"),
     /** The peer's machine is there, and no process listens at its address. */
     NOBODY_LISTENS("nobody-listens"),
     /** What arrived is not our protocol. */

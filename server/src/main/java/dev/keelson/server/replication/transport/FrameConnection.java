@@ -12,6 +12,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.NotYetConnectedException;
 import java.security.cert.X509Certificate;
@@ -38,8 +39,8 @@ final class FrameConnection extends ByteToMessageDecoder {
   private static final int READ_BYTES = 128 << 10;
 
   private final Channel channel;
-  private final FrameHandler handler;
   private final PendingHandshakes handshakes;
+  private FrameHandler handler;
   private int maxFrameBytes = HANDSHAKE_FRAME_BYTES;
   private boolean open = true;
   private boolean heard;
@@ -59,9 +60,16 @@ final class FrameConnection extends ByteToMessageDecoder {
     handshakes.remove(channel);
   }
 
+  /** The next frame, and the end of the connection, go to this handler. */
+  void handTo(FrameHandler next) {
+    handler = next;
+  }
+
   /** Lets other threads write to the socket. Returns null if this connection cannot. */
   @Nullable DirectWriter writeDirectly() {
-    direct = open ? DirectWriter.of(channel) : null;
+    if (open && direct == null) {
+      direct = DirectWriter.of(channel);
+    }
     return direct;
   }
 
@@ -135,6 +143,15 @@ final class FrameConnection extends ByteToMessageDecoder {
     return String.valueOf(channel.remoteAddress());
   }
 
+  boolean comesFrom(List<InetAddress> addresses) {
+    return channel.remoteAddress() instanceof InetSocketAddress remote
+        && addresses.contains(remote.getAddress());
+  }
+
+  boolean isEncrypted() {
+    return channel.pipeline().get(SslHandler.class) != null;
+  }
+
   /** The other side's certificate; empty without TLS, or if it was not asked for one. */
   Optional<X509Certificate> certificate() {
     var tls = channel.pipeline().get(SslHandler.class);
@@ -185,6 +202,7 @@ final class FrameConnection extends ByteToMessageDecoder {
       in.skipBytes(in.readableBytes());
       return;
     }
+    heard = true; // on a narrow link, one frame may take longer than the silence limit
     while (open && in.readableBytes() >= Frames.HEADER_BYTES + Frames.KIND_BYTES) {
       int length = in.getInt(in.readerIndex());
       if (length < Frames.KIND_BYTES || length > maxFrameBytes) {
@@ -200,9 +218,8 @@ final class FrameConnection extends ByteToMessageDecoder {
     }
   }
 
-  /** A large frame may take longer than the silence limit, and must not be copied as it grows. */
-  private void awaitRest(ByteBuf in, int missingBytes) {
-    heard = true;
+  /** A large frame must not be copied as it grows. */
+  private static void awaitRest(ByteBuf in, int missingBytes) {
     if (in.writableBytes() < missingBytes && in.refCnt() == 1) {
       var unused = in.ensureWritable(missingBytes + READ_BYTES, false);
     }
@@ -220,7 +237,6 @@ final class FrameConnection extends ByteToMessageDecoder {
     if (kind == null) {
       throw new FrameException("unknown frame type " + number);
     }
-    heard = true;
     handler.onFrame(this, kind, in.readSlice(length - Frames.KIND_BYTES));
   }
 

@@ -34,6 +34,7 @@ final class Handshake {
   private final Supplier<RestoredState> restored;
   private final BooleanSupplier hasFormed;
   private final Supplier<String> timeline;
+  private final long process;
 
   Handshake(
       ServerIdentity self,
@@ -42,7 +43,9 @@ final class Handshake {
       Supplier<ClusterVersion> clusterVersion,
       Supplier<RestoredState> restored,
       BooleanSupplier hasFormed,
-      Supplier<String> timeline) {
+      Supplier<String> timeline,
+      long process) {
+    this.process = process;
     this.timeline = timeline;
     this.restored = restored;
     this.hasFormed = hasFormed;
@@ -52,14 +55,14 @@ final class Handshake {
     this.serverVersion = serverVersion;
   }
 
-  Hello hello(long peer, Hello.Purpose purpose, MemberTable members) {
+  Hello.Builder hello(long peer, Hello.Purpose purpose, MemberTable members) {
     return identify(self, peer, purpose)
         .addAllPeerUrls(members.find(self.memberId()).map(Member::peerUrls).orElse(List.of()))
         .setMembersVersion(members.version())
         .setServerVersion(serverVersion)
         .setRestored(restored.get())
         .setTimeline(timeline.get())
-        .build();
+        .setProcess(process);
   }
 
   /** The part of a hello that a member knows without its store. */
@@ -86,6 +89,7 @@ final class Handshake {
         .setSpeaks(ClusterVersion.NEWEST)
         .setCapabilities(Features.OWN)
         .setAcceptsQueries(true)
+        .setProcess(process)
         .build();
   }
 

@@ -2,11 +2,8 @@ package dev.keelson.server.replication.transport;
 
 import dev.keelson.api.peer.FrameKind;
 import dev.keelson.api.peer.Hello;
-import dev.keelson.api.peer.LeaseAnswers;
-import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.api.peer.MembersAnswer;
 import dev.keelson.api.peer.MembersRequest;
-import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.server.cluster.MemberTableCodec;
 import dev.keelson.server.cluster.NotReadyReason;
@@ -127,25 +124,11 @@ final class InboundPeer implements FrameHandler {
           var ping = Frames.parse(body, Ping::parseFrom);
           connection.send(FrameKind.PONG, context.presence().pong(ping));
         } else {
-          counters.received(Frames.HEADER_BYTES + Frames.KIND_BYTES + body.readableBytes());
-          onPeerFrame(peer, kind, body);
+          context.deliver(peer, counters, kind, body);
         }
       }
       case State.Sender(var unused, var reception) -> reception.onFrame(kind, body);
       case State.Fetcher(var unused, var repair) -> repair.onFrame(kind, body);
-    }
-  }
-
-  private void onPeerFrame(long peer, FrameKind kind, ByteBuf body) throws FrameException {
-    var listener = context.listener();
-    if (kind == FrameKind.LEASE_QUESTIONS) {
-      listener.onLeaseQuestions(peer, Frames.parse(body, LeaseQuestions::parseFrom));
-    } else if (kind == FrameKind.LEASE_ANSWERS) {
-      listener.onLeaseAnswers(peer, Frames.parse(body, LeaseAnswers::parseFrom));
-    } else if (kind == FrameKind.QUERY) {
-      listener.onQuery(peer, Frames.parse(body, PeerQuery::parseFrom));
-    } else {
-      listener.onMessage(MessageCodec.read(kind, body, peer, context.self().memberId()));
     }
   }
 
@@ -241,14 +224,26 @@ final class InboundPeer implements FrameHandler {
           case SNAPSHOT -> new State.Sender(peer, snapshots.new Reception(connection, peer));
           case REPAIR ->
               new State.Fetcher(peer, new RepairConnection(context, readThread, connection, peer));
+          case CALLBACK, PROBE -> new State.Unknown();
           case PURPOSE_UNSPECIFIED, UNRECOGNIZED ->
               throw new FrameException("unknown connection purpose");
         };
     connection.allowFrames(context.config().maxFrameBytes());
     connection.send(FrameKind.WELCOME, context.handshake().welcome());
+    if (!connection.isOpen()) {
+      return;
+    }
     if (state instanceof State.Fetcher(var unused, var repair)) {
       context.listener().onRepairRequest(peer, repair);
+    } else if (purpose == Hello.Purpose.PROBE) {
+      connection.close(Cause.STRANGER, "answered");
+    } else if (purpose == Hello.Purpose.CALLBACK) {
+      acceptor.release(this);
+      context.accepted().onCallback(peer, connection);
     } else {
+      if (purpose == Hello.Purpose.RAFT) {
+        context.accepted().add(connection, hello);
+      }
       acceptor.welcomed(hello);
     }
   }
@@ -264,6 +259,9 @@ final class InboundPeer implements FrameHandler {
   public void onClosed(FrameConnection connection, DisconnectReason reason) {
     if (state instanceof State.Fetcher(var unused, var repair)) {
       repair.onClosed(reason);
+    } else if (state instanceof State.Peer(var peer, var unused)) {
+      context.accepted().remove(peer);
+      acceptor.lost(peer);
     }
     acceptor.closed(this, connection, reason);
   }

@@ -30,6 +30,7 @@ public final class MemberQuery {
   private static final int MAX_LOGGED_CAUSES = 8;
 
   private final Optional<TlsContexts> tls;
+  private final Origin origin;
 
   /** The logged causes of failed handshakes, by peer URL, until that peer responds. */
   private final Map<String, Set<String>> logged = new ConcurrentHashMap<>();
@@ -39,8 +40,17 @@ public final class MemberQuery {
    *
    * @param tls for URLs with https
    */
-  public MemberQuery(Optional<TlsContexts> tls) {
+  public MemberQuery(Optional<TlsContexts> tls, Origin origin) {
     this.tls = tls;
+    this.origin = origin;
+  }
+
+  public MemberQuery(Optional<TlsContexts> tls) {
+    this(tls, Origin.UNKNOWN);
+  }
+
+  public Origin origin() {
+    return origin;
   }
 
   public Optional<TlsContexts> tls() {
@@ -89,7 +99,7 @@ public final class MemberQuery {
     if (url.isEmpty() || (url.get().isSecure() && tls.isEmpty())) {
       return Optional.empty();
     }
-    try (var socket = PeerSocket.open(url.get(), tls, timeout)) {
+    try (var socket = PeerSocket.open(url.get(), tls, origin, timeout)) {
       socket.send(FrameKind.MEMBERS_REQUEST, request(returning));
       var frame = socket.receive();
       if (frame.kind() != FrameKind.MEMBERS_ANSWER) {

@@ -170,6 +170,7 @@ final class MessageCodec {
           REFUSAL,
           PING,
           PONG,
+          CALLBACK_REQUEST,
           SNAPSHOT_BEGIN,
           SNAPSHOT_RESUME,
           SNAPSHOT_CHUNK,

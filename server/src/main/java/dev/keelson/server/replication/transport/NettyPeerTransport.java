@@ -1,5 +1,7 @@
 package dev.keelson.server.replication.transport;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.MessageLite;
 import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.peer.FrameKind;
@@ -25,7 +27,6 @@ import dev.keelson.storage.snapshot.SnapshotSource;
 import java.io.IOException;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,13 +43,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Peers over TCP. This member dials one connection to each peer and sends over that; the peers send
- * over the connections that they dial. All sockets belong to one event loop, {@code keelson-peer}.
- *
- * <p>Messages to one peer keep their order within two classes: messages with entries, and all
- * others, which may overtake them. Thread-safe.
+ * Peers over TCP. This member dials one connection to each peer and sends its data over that. It
+ * sends its control messages over the connection that the peer has dialled (ADR 38). All sockets
+ * belong to one event loop, {@code keelson-peer}. Thread-safe.
  */
 public final class NettyPeerTransport implements MemberTransport {
   private static final int IDLE = 0;
@@ -63,6 +63,7 @@ public final class NettyPeerTransport implements MemberTransport {
   private final Sockets sockets;
   private final TransportContext context;
   private final Acceptor acceptor;
+  private final Callbacks callbacks;
   private final FirstContacts firstContacts;
   private final ExecutorService readThread;
   private final ExecutorService diskThread;
@@ -75,6 +76,7 @@ public final class NettyPeerTransport implements MemberTransport {
   private boolean closed;
 
   private final AtomicInteger wake = new AtomicInteger(IDLE);
+  private volatile @Nullable SnapshotReceptions receptions;
   private volatile PeerListener listener = NoListener.LISTENS;
   private volatile Supplier<ClusterVersion> clusterVersion = () -> ClusterVersion.UNDECIDED;
   private volatile Supplier<RestoredState> restored = RestoredState::getDefaultInstance;
@@ -127,17 +129,20 @@ public final class NettyPeerTransport implements MemberTransport {
                 () -> clusterVersion.get(),
                 () -> restored.get(),
                 () -> hasFormed.getAsBoolean(),
-                () -> timeline.get()),
-            new Dialler(sockets, lookup, config.timing()),
+                () -> timeline.get(),
+                random.nextLong() | 1),
+            new Dialler(sockets, lookup, config, clock),
             sockets.loop(),
             members,
             () -> listener,
             limiter,
             clock,
             random,
-            new Presence());
+            new Presence(),
+            new AcceptedLinks());
     this.claims = new PeerClaims(context::listener, this::followMembers);
-    this.acceptor = new Acceptor(context, this::countersOf, this::heardFrom, claims);
+    this.acceptor = new Acceptor(context, this::countersOf, this::link, claims);
+    this.callbacks = new Callbacks(context, this::newInboundPeer);
     this.firstContacts = new FirstContacts(disks, diskThread, context);
     this.transfers = new SnapshotTransfers(context, readThread);
   }
@@ -170,11 +175,12 @@ public final class NettyPeerTransport implements MemberTransport {
    */
   public void start(PeerListener peerListener, SnapshotSink sink) throws IOException {
     listener = peerListener;
-    var receptions = new SnapshotReceptions(context, sink, diskThread);
+    receptions = new SnapshotReceptions(context, sink, diskThread);
     var bound = new ArrayList<InetSocketAddress>();
     try {
       for (String url : config.listenUrls()) {
-        if (bind(url, receptions) instanceof InetSocketAddress address) {
+        var channel = sockets.listen(url, config, unused -> newInboundPeer());
+        if (channel.localAddress() instanceof InetSocketAddress address) {
           bound.add(address);
         }
       }
@@ -188,13 +194,9 @@ public final class NettyPeerTransport implements MemberTransport {
     var unused = sockets.loop().scheduleWithFixedDelay(tick, 0, tickMillis, TimeUnit.MILLISECONDS);
   }
 
-  private SocketAddress bind(String url, SnapshotReceptions receptions) throws IOException {
-    var channel =
-        sockets.listen(
-            url,
-            config,
-            unused -> new InboundPeer(context, acceptor, receptions, firstContacts, readThread));
-    return channel.localAddress();
+  private InboundPeer newInboundPeer() {
+    return new InboundPeer(
+        context, acceptor, requireNonNull(receptions), firstContacts, readThread);
   }
 
   /** Where peers reach us, in the order of the TCP listen URLs; empty before the start. */
@@ -383,6 +385,7 @@ public final class NettyPeerTransport implements MemberTransport {
       link.tick();
     }
     acceptor.tick();
+    callbacks.tick();
     transfers.tick();
   }
 
@@ -455,15 +458,7 @@ public final class NettyPeerTransport implements MemberTransport {
         return link;
       }
     }
-    return new PeerLink(peer, urls, claimedVersion, context, countersOf(peer));
-  }
-
-  private void heardFrom(long peer) {
-    for (PeerLink link : links) {
-      if (link.peer() == peer) {
-        link.hurry();
-      }
-    }
+    return new PeerLink(peer, urls, claimedVersion, context, countersOf(peer), callbacks);
   }
 
   private void closeConnections() {
@@ -474,6 +469,7 @@ public final class NettyPeerTransport implements MemberTransport {
       link.close();
     }
     acceptor.close();
+    callbacks.close();
     transfers.close();
   }
 

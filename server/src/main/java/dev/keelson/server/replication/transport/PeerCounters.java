@@ -1,6 +1,7 @@
 package dev.keelson.server.replication.transport;
 
 import dev.keelson.server.support.measure.Distribution;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What is counted of one peer, across its connections. Any thread. */
@@ -33,7 +34,7 @@ final class PeerCounters {
     disconnects.increment();
   }
 
-  PeerStats snapshot(long peer, boolean connected, long queuedBytes) {
+  PeerStats snapshot(long peer, boolean connected, long queuedBytes, Set<DialProblem> problems) {
     return new PeerStats(
         peer,
         connected,
@@ -43,6 +44,7 @@ final class PeerCounters {
         queuedBytes,
         droppedMessages.sum(),
         disconnects.sum(),
-        roundTrips);
+        roundTrips,
+        problems);
   }
 }

@@ -8,6 +8,27 @@ import io.netty.buffer.Unpooled;
 public final class PeerFrames {
   private PeerFrames() {}
 
+  /** Whether the message may overtake the messages with entries, and never waits for them. */
+  public static boolean isControl(Message message) {
+    return switch (message) {
+      case Message.AppendRequest unused -> false;
+      case Message.ForwardProposals unused -> false;
+      case Message.ForwardChange unused -> false;
+      // A successor that lacked the last entries would lose its election.
+      case Message.TimeoutNow unused -> false;
+      case Message.AppendAccepted unused -> true;
+      case Message.AppendRejected unused -> true;
+      case Message.ForwardRejected unused -> true;
+      case Message.Heartbeat unused -> true;
+      case Message.HeartbeatResponse unused -> true;
+      case Message.ReadIndexRequest unused -> true;
+      case Message.ReadIndexResponse unused -> true;
+      case Message.SnapshotArrived unused -> true;
+      case Message.VoteRequest unused -> true;
+      case Message.VoteResponse unused -> true;
+    };
+  }
+
   /** The whole frame. */
   public static byte[] encode(Message message) {
     var buffer = Unpooled.buffer(Math.toIntExact(MessageCodec.boundOf(message)));

@@ -1,12 +1,13 @@
 package dev.keelson.server.replication.transport;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.MessageLite;
 import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.peer.FrameKind;
 import dev.keelson.api.peer.Hello;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.api.peer.Refusal;
-import dev.keelson.api.peer.Welcome;
 import dev.keelson.raft.Effect.ProposalRejection;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.Proposal;
@@ -20,38 +21,46 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Our way to one peer: a connection we dial, over which we send and never receive messages. Belongs
- * to the event loop, but for {@link #offer}, {@link #drainDirectly} and {@link #stats}.
+ * Our way to one peer: a connection that we dial. It carries our data and the peer's control
+ * messages, and the connection that the peer dials does the reverse (ADR 38). Belongs to the event
+ * loop, but for {@link #offer}, {@link #drainDirectly} and {@link #stats}.
  */
 final class PeerLink implements FrameHandler {
-  private static final Logger LOG = LoggerFactory.getLogger(NettyPeerTransport.class);
+  /** Between two checks whether a blocked direction works again. */
+  private static final int PROBE_TICKS = 3;
+
+  private static final int MAX_CONTROL_QUERY_BYTES = 64 << 10;
 
   private final long peer;
   private final TransportContext context;
   private final PeerCounters counters;
-  private final SendQueue sendQueue;
+  private final Callbacks callbacks;
+  private final Outbox outbox;
   private final AtomicBoolean overflowed = new AtomicBoolean();
   private final DialBackoff backoff;
   private final LinkLog log;
   private List<String> urls;
   private int attempts;
   private State state = new State.Closed();
-  private int ticksInState;
+
+  /** The peer's process, from its last handshake. */
+  private long process;
+
+  /** The connection that the same process has dialled. */
+  private @Nullable FrameConnection accepted;
+
+  /** The connection is a callback, and no direct attempt has succeeded since. */
+  private boolean needsProbe;
+
+  private @Nullable Dial probe;
+  private int ticksUntilProbe;
 
   /** The connection broke, and it is not known yet whether the peer is there. */
   private boolean lost;
-
-  /** The peer has refused the current connection permanently. */
-  private boolean expelled;
-
-  /** The connection that is being opened leads to a former address. */
-  private boolean movedWhileDialling;
 
   /** Since when the connection stands, if it does. */
   private volatile long readySinceNanos;
@@ -76,17 +85,10 @@ final class PeerLink implements FrameHandler {
   /** The version by which the peer claims to be at {@link #urls}; 0 if they are on record. */
   private volatile long claimedVersion;
 
-  /** Of the connection that stands, if it has one. */
-  private volatile @Nullable DirectWriter direct;
-
-  private final Consumer<ByteBuf> encodeSmall = this::encodeSmall;
-
   private sealed interface State {
     record Resting(ScheduledFuture<?> retry, boolean refused) implements State {}
 
-    record Dialling() implements State {}
-
-    record Greeting(FrameConnection connection) implements State {}
+    record Dialling(Dial dial) implements State {}
 
     record Ready(FrameConnection connection) implements State {}
 
@@ -98,13 +100,15 @@ final class PeerLink implements FrameHandler {
       List<String> urls,
       long claimedVersion,
       TransportContext context,
-      PeerCounters counters) {
+      PeerCounters counters,
+      Callbacks callbacks) {
+    this.callbacks = callbacks;
     this.peer = peer;
     this.urls = urls;
     this.claimedVersion = claimedVersion;
     this.context = context;
     this.counters = counters;
-    this.sendQueue = new SendQueue(context.config().maxOutboxBytes());
+    this.outbox = new Outbox(peer, context, counters, () -> capabilities);
     this.backoff = new DialBackoff(context.config().timing(), context.random());
     this.log =
         new LinkLog(
@@ -125,7 +129,7 @@ final class PeerLink implements FrameHandler {
     if (!ready || isWithheld(message)) {
       counters.dropped(1);
       giveBack(message, ProposalRejection.NO_LEADER);
-    } else if (!sendQueue.offer(message)) {
+    } else if (!outbox.offer(message)) {
       counters.dropped(1);
       overflowed.set(true);
       giveBack(message, ProposalRejection.OVERLOADED);
@@ -134,27 +138,7 @@ final class PeerLink implements FrameHandler {
 
   /** Writes small messages on this thread. Returns false if {@link #drain} has work left. */
   boolean drainDirectly() {
-    if (overflowed.get()) {
-      return false;
-    }
-    if (sendQueue.bytes() == 0) {
-      return true;
-    }
-    var writer = direct;
-    return writer != null && writer.tryWrite(encodeSmall) && sendQueue.bytes() == 0;
-  }
-
-  private void encodeSmall(ByteBuf out) {
-    for (var message = sendQueue.peek(); message != null; message = sendQueue.peek()) {
-      long bound = MessageCodec.boundOf(message);
-      if (sendQueue.bytes() > out.writableBytes()
-          || PeerLimits.objection(message, bound, capabilities, context.config()).isPresent()) {
-        break;
-      }
-      sendQueue.remove(message);
-      MessageCodec.write(message, out);
-    }
-    counters.sent(out.readableBytes());
+    return !overflowed.get() && outbox.drainDirectly();
   }
 
   /** A member that has just been elected may still be connected to an address that was claimed. */
@@ -214,7 +198,7 @@ final class PeerLink implements FrameHandler {
   }
 
   PeerStats stats() {
-    return counters.snapshot(peer, ready, sendQueue.bytes());
+    return counters.snapshot(peer, ready, outbox.bytes(), log.problems());
   }
 
   // ---- The event loop ---------------------------------------------------------------------------
@@ -225,12 +209,12 @@ final class PeerLink implements FrameHandler {
 
   void close() {
     var before = state;
-    become(new State.Closed());
+    state = new State.Closed();
+    stopProbing();
     switch (before) {
       case State.Resting(var retry, var unused) -> retry.cancel(false);
-      case State.Greeting(var connection) -> connection.close(Cause.SHUT_DOWN, "");
+      case State.Dialling(var dial) -> dial.cancel();
       case State.Ready(var connection) -> connection.close(Cause.SHUT_DOWN, "");
-      case State.Dialling unused -> {}
       case State.Closed unused -> {}
     }
   }
@@ -239,176 +223,194 @@ final class PeerLink implements FrameHandler {
   void moveTo(List<String> newUrls, long newClaimedVersion) {
     if (!urls.equals(newUrls)) {
       urls = newUrls;
-      switch (state) {
-        case State.Greeting(var connection) ->
-            connection.close(Cause.MEMBER_CHANGED, "the peer URL changed");
-        case State.Ready(var connection) ->
-            connection.close(Cause.MEMBER_CHANGED, "the peer URL changed");
-        case State.Dialling unused -> movedWhileDialling = true;
-        case State.Resting unused -> {}
-        case State.Closed unused -> {}
+      if (state instanceof State.Ready(var connection)) {
+        connection.close(Cause.MEMBER_CHANGED, "the peer URL changed");
       }
-      hurry();
+      hurry(unused -> true);
     }
     claimedVersion = newClaimedVersion;
   }
 
-  /** The peer is likely to be up: no use in waiting. */
-  void hurry() {
+  /** The peer has connected to us, so it is up. */
+  void onAccepted() {
+    chooseConnections();
+    hurry(Dial::isUnanswered);
+  }
+
+  void onAcceptedClosed() {
+    log.callerLeft();
+    chooseConnections();
+  }
+
+  private void hurry(Predicate<Dial> isOutdated) {
     if (state instanceof State.Resting(var retry, var refused) && !refused) {
       retry.cancel(false);
+      dial();
+    } else if (state instanceof State.Dialling(var dial) && isOutdated.test(dial)) {
+      dial.cancel();
       dial();
     }
   }
 
-  /** Writes all that was offered and has room. */
-  void drain() {
-    if (!(state instanceof State.Ready(var connection))) {
-      return;
+  private void chooseConnections() {
+    if (state instanceof State.Ready(var connection)) {
+      accepted = context.accepted().from(peer, process);
+      outbox.sendOver(forControl(connection), connection);
     }
-    if (overflowed.getAndSet(false)) {
-      context.listener().onOverflow(peer);
-    }
-    connection.exclusively(() -> writeQueued(connection));
-    connection.flush();
   }
 
-  private void writeQueued(FrameConnection connection) {
-    var pack = new FramePack(connection);
-    for (var message = sendQueue.poll(connection.isWritable());
-        message != null;
-        message = sendQueue.poll(connection.isWritable())) {
-      long bound = MessageCodec.boundOf(message);
-      var objection = PeerLimits.objection(message, bound, capabilities, context.config());
-      if (objection.isPresent()) {
-        dropUnsupported(message, objection.get());
-      } else {
-        pack.add(message, bound + sendQueue.bytes());
+  private FrameConnection forControl(FrameConnection dialled) {
+    return accepted == null ? dialled : accepted;
+  }
+
+  /** Writes all that was offered and has room. */
+  void drain() {
+    if (state instanceof State.Ready) {
+      if (overflowed.getAndSet(false)) {
+        context.listener().onOverflow(peer);
       }
+      outbox.drain();
     }
-    pack.push();
-    counters.sent(pack.bytes());
   }
 
   /** Sends a frame at once, or drops it: its sender repeats it. */
   void send(FrameKind kind, MessageLite body) {
-    if (state instanceof State.Ready(var connection) && connection.isWritable()) {
-      connection.send(kind, body);
-      counters.sent(Frames.HEADER_BYTES + Frames.KIND_BYTES + (long) body.getSerializedSize());
-    } else {
-      counters.dropped(1);
+    if (state instanceof State.Ready(var dialled)) {
+      // The response to a query can be large.
+      var connection =
+          kind == FrameKind.QUERY && body.getSerializedSize() > MAX_CONTROL_QUERY_BYTES
+              ? dialled
+              : forControl(dialled);
+      if (connection.isWritable()) {
+        connection.send(kind, body);
+        counters.sent(Frames.HEADER_BYTES + Frames.KIND_BYTES + (long) body.getSerializedSize());
+        return;
+      }
     }
+    counters.dropped(1);
   }
 
   void tick() {
-    ticksInState++;
-    var timing = context.config().timing();
-    switch (state) {
-      case State.Greeting(var connection) -> {
-        if (ticksInState > timing.handshakeTicks()) {
-          connection.close(Cause.SILENT, "handshake timed out");
-        }
+    if (state instanceof State.Dialling(var dial)) {
+      dial.tick();
+    } else if (state instanceof State.Ready(var connection)) {
+      backoff.succeeded(); // the connection has lived for a tick: no loop of quick failures
+      if (connection.isSilent(context.config().timing().silentTicks())) {
+        connection.close(Cause.SILENT, "ping timed out");
+      } else {
+        pingBoth(connection);
+        probeIfDue();
       }
-      case State.Ready(var connection) -> {
-        backoff.succeeded(); // the connection has lived for a tick: no loop of quick failures
-        if (connection.isSilent(timing.silentTicks())) {
-          connection.close(Cause.SILENT, "ping timed out");
-        } else {
-          ping(connection);
-        }
-      }
-      case State.Resting unused -> {}
-      case State.Dialling unused -> {}
-      case State.Closed unused -> {}
     }
   }
 
   private void dial() {
-    become(new State.Dialling());
-    movedWhileDialling = false;
-    context.dialler().dial(urls, attempts++, this, this::onDialFailed);
+    var dial = new Dial(context, peer, urls, Hello.Purpose.RAFT, this::onDialled);
+    state = new State.Dialling(dial);
+    dial.start(attempts++);
   }
 
-  private void onDialFailed(DisconnectReason reason) {
-    if (state instanceof State.Dialling) {
-      if (reason.cause() == Cause.NOT_SECURED) {
-        log.notSecured(reason.detail());
-      } else {
-        log.notReached(reason.detail());
+  private void onDialled(Dial.Result result) {
+    if (state instanceof State.Dialling(var dial)) {
+      log.dialled(result, dial.lookupMillis(), context.accepted().remoteOf(peer), false);
+    }
+    switch (result) {
+      case Dial.Connected connected -> onConnected(connected);
+      case Dial.Refused(var refusal) -> onRefusal(refusal);
+      case Dial.Rejected unused -> rest(true, false);
+      case Dial.Failed failed -> {
+        if (lost && failed.reason().cause() == Cause.NOBODY_LISTENS) {
+          lost = false;
+          context.listener().onGone(peer);
+        }
+        rest(false, false);
       }
-      if (lost && reason.cause() == Cause.NOBODY_LISTENS) {
-        lost = false;
-        context.listener().onGone(peer);
-      }
-      rest(false);
+    }
+  }
+
+  /** The callback stays in use even if the probe succeeds, because a switch would lose messages. */
+  private void probeIfDue() {
+    if (probe != null) {
+      probe.tick();
+    } else if (needsProbe && --ticksUntilProbe <= 0) {
+      probe = new Dial(context, peer, urls, Hello.Purpose.PROBE, this::onProbed);
+      probe.start(attempts++);
+    }
+  }
+
+  private void onProbed(Dial.Result result) {
+    long lookupMillis = requireNonNull(probe).lookupMillis();
+    probe = null;
+    ticksUntilProbe = PROBE_TICKS;
+    log.dialled(result, lookupMillis, context.accepted().remoteOf(peer), true);
+    if (result instanceof Dial.Connected connected) {
+      needsProbe = false;
+      connected.connection().close(Cause.SHUT_DOWN, "");
+    }
+  }
+
+  private void stopProbing() {
+    if (probe != null) {
+      probe.cancel();
+      probe = null;
     }
   }
 
   @Override
-  public void onOpen(FrameConnection connection) {
-    if (!(state instanceof State.Dialling)) {
-      connection.close(Cause.SHUT_DOWN, "");
-      return;
-    }
-    become(new State.Greeting(connection));
-    if (movedWhileDialling) {
-      connection.close(Cause.MEMBER_CHANGED, "the peer URL changed");
-      return;
-    }
-    if (connection.meetsItself()) {
-      connection.close(Cause.IO_ERROR, "no process is listening at the peer URL");
-      return;
-    }
-    connection.send(FrameKind.HELLO, context.hello(peer, Hello.Purpose.RAFT));
-  }
+  public void onOpen(FrameConnection connection) {}
 
   @Override
   public void onFrame(FrameConnection connection, FrameKind kind, ByteBuf body)
       throws FrameException {
-    switch (state) {
-      case State.Greeting unused when kind == FrameKind.WELCOME ->
-          onWelcome(connection, Frames.parse(body, Welcome::parseFrom));
-      case State.Greeting unused when kind == FrameKind.REFUSAL ->
-          onRefusal(connection, Frames.parse(body, Refusal::parseFrom));
-      case State.Ready unused when kind == FrameKind.PONG ->
-          onPong(Frames.parse(body, Ping::parseFrom));
-      default -> throw new FrameException("unexpected frame " + kind);
+    if (kind == FrameKind.PONG) {
+      onPong(Frames.parse(body, Ping::parseFrom));
+    } else if (kind == FrameKind.CALLBACK_REQUEST) {
+      // The last attempt has found an address that works.
+      callbacks.open(peer, urls, attempts - 1);
+    } else if (accepted == null) {
+      return; // only a peer whose own hello is still accepted may send messages
+    } else if (kind == FrameKind.PING) {
+      accepted.send(FrameKind.PONG, context.presence().pong(Frames.parse(body, Ping::parseFrom)));
+    } else {
+      context.deliver(peer, counters, kind, body);
     }
   }
 
+  /** A ping that has waited behind data is answered too late to count. */
   private void onPong(Ping pong) {
-    counters.roundTrip(context.clock().nanoTime() - pong.getStamp());
-    lastPong = pong;
-    peerClock.update(pong, context.clock().nanoTime());
+    var last = lastPong;
+    if (last == null || pong.getStamp() - last.getStamp() > 0) {
+      counters.roundTrip(context.clock().nanoTime() - pong.getStamp());
+      lastPong = pong;
+      peerClock.update(pong, context.clock().nanoTime());
+    }
   }
 
-  private void onWelcome(FrameConnection connection, Welcome welcome) {
-    var doubt = context.handshake().judge(welcome, peer);
-    if (doubt.isPresent()) {
-      log.rejected(doubt.get());
-      connection.close(Cause.REFUSED, doubt.get().getDetail());
-      return;
-    }
+  private void onConnected(Dial.Connected connected) {
+    var connection = connected.connection();
+    var welcome = connected.welcome();
+    connection.handTo(this);
+    connection.allowFrames(context.config().maxFrameBytes());
     forgetQueued(); // what slipped in while the last connection broke
-    become(new State.Ready(connection));
+    state = new State.Ready(connection);
     readySinceNanos = context.clock().nanoTime();
     lastPong = null;
     peerClock.reset();
     spoken = Handshake.spokenBy(welcome.getSpeaks());
     capabilities = welcome.getCapabilities();
     acceptsQueries = welcome.getAcceptsQueries();
-    direct = connection.writeDirectly();
+    process = welcome.getProcess();
+    needsProbe = connected.isCallback();
+    ticksUntilProbe = 0;
+    chooseConnections();
     ready = true;
     lost = false;
-    log.connected(connection.remote(), welcome.getServerVersion());
-    ping(connection);
+    pingBoth(connection);
     context.listener().onConnected(peer);
   }
 
-  private void onRefusal(FrameConnection connection, Refusal refusal) {
-    log.refused(refusal);
-    expelled = Handshake.isFinal(refusal);
-    connection.close(Cause.REFUSED, refusal.getDetail());
+  private void onRefusal(Refusal refusal) {
+    rest(true, Handshake.isFinal(refusal));
     if (claimedVersion != 0 && !context.members().get().hasOnlyFounder(context.self().memberId())) {
       return; // only a member on record can end this one, if there is any
     }
@@ -431,77 +433,50 @@ final class PeerLink implements FrameHandler {
 
   @Override
   public void onClosed(FrameConnection connection, DisconnectReason reason) {
-    boolean refused = reason.cause() == Cause.REFUSED;
-    switch (state) {
-      case State.Ready unused -> {
-        ready = false;
-        counters.disconnected();
-        forgetQueued();
-        log.lost(reason);
-        context.listener().onDisconnected(peer);
-        lost = true;
-        rest(refused);
-      }
-      case State.Greeting unused -> {
-        if (reason.cause() == Cause.BAD_FRAME) {
-          log.notUnderstood(reason.detail());
-        } else if (reason.cause() == Cause.NOT_SECURED) {
-          log.notSecured(reason.detail());
-        } else if (!refused) {
-          log.notReached(reason.cause() + ": " + reason.detail());
-        }
-        rest(refused);
-      }
-      case State.Closed unused -> ready = false;
-      case State.Resting unused -> {}
-      case State.Dialling unused -> {}
+    ready = false;
+    accepted = null;
+    if (state instanceof State.Ready) {
+      stopProbing();
+      counters.disconnected();
+      forgetQueued();
+      log.lost(reason);
+      context.listener().onDisconnected(peer);
+      lost = true;
+      rest(false, false);
     }
   }
 
   /** Drops what was not sent; proposals are given back. */
   private void forgetQueued() {
-    var left = sendQueue.clear();
+    var left = outbox.clear();
     counters.dropped(left.size());
     left.forEach(message -> giveBack(message, ProposalRejection.NO_LEADER));
   }
 
-  private void rest(boolean refused) {
+  private void rest(boolean refused, boolean expelled) {
     // After any other refusal, the peer may restart empty, and must then hear of its cluster soon.
-    long millis = backoff.nextMillis(expelled);
-    expelled = false;
-    var retry = context.after(millis, this::dial);
-    become(new State.Resting(retry, refused));
+    var retry = context.after(backoff.nextMillis(expelled), this::dial);
+    state = new State.Resting(retry, refused);
   }
 
-  private void become(State next) {
-    state = next;
-    ticksInState = 0;
-  }
-
+  /** Asks for a fresh report. */
   void ping() {
-    if (state instanceof State.Ready(var connection) && connection.isWritable()) {
-      ping(connection);
+    if (state instanceof State.Ready(var connection) && forControl(connection).isWritable()) {
+      forControl(connection).send(FrameKind.PING, newPing());
     }
   }
 
-  private void ping(FrameConnection connection) {
-    connection.send(FrameKind.PING, Ping.newBuilder().setStamp(context.clock().nanoTime()).build());
+  /** Each connection must show that it works. */
+  private void pingBoth(FrameConnection dialled) {
+    var ping = newPing();
+    var control = accepted;
+    dialled.send(FrameKind.PING, ping);
+    if (control != null) {
+      control.send(FrameKind.PING, ping);
+    }
   }
 
-  private void dropUnsupported(Message message, PeerLimits.Objection objection) {
-    counters.dropped(1);
-    context
-        .limiter()
-        .admit("unsupported by " + Handshake.hex(peer))
-        .ifPresent(
-            suppressed ->
-                LOG.error(
-                    "{} member={} peer={} kind={} suppressed={}: {}",
-                    objection.problem(),
-                    Handshake.hex(context.self().memberId()),
-                    Handshake.hex(peer),
-                    message.getClass().getSimpleName(),
-                    suppressed,
-                    objection.detail()));
+  private Ping newPing() {
+    return Ping.newBuilder().setStamp(context.clock().nanoTime()).build();
   }
 }

@@ -1,5 +1,7 @@
 package dev.keelson.server.replication.transport;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.MessageLite;
 import dev.keelson.api.peer.FrameKind;
 import dev.keelson.server.cluster.PeerUrl;
@@ -48,7 +50,7 @@ final class PeerSocket implements AutoCloseable {
    * @param tls present if the URL is secure
    * @param timeout of each operation
    */
-  static PeerSocket open(PeerUrl url, Optional<TlsContexts> tls, Duration timeout)
+  static PeerSocket open(PeerUrl url, Optional<TlsContexts> tls, Origin origin, Duration timeout)
       throws IOException {
     var channel = url.isSocketFile() ? SocketChannel.open(StandardProtocolFamily.UNIX) : null;
     // The search for a SOCKS proxy fails for a zone with a hyphen.
@@ -60,6 +62,10 @@ final class PeerSocket implements AutoCloseable {
           opened.limited(
               () -> {
                 if (channel == null) {
+                  var source = origin.sourceFor(requireNonNull(address));
+                  if (source.isPresent()) {
+                    plain.bind(source.get());
+                  }
                   plain.connect(address);
                 } else {
                   channel.connect(UnixDomainSocketAddress.of(url.host()));

@@ -1,6 +1,7 @@
 package dev.keelson.server.replication.transport;
 
 import dev.keelson.server.support.measure.Distribution;
+import java.util.Set;
 
 /**
  * What passed between us and a peer since start.
@@ -21,4 +22,5 @@ public record PeerStats(
     long queuedBytes,
     long droppedMessages,
     long disconnects,
-    Distribution roundTrips) {}
+    Distribution roundTrips,
+    Set<DialProblem> problems) {}

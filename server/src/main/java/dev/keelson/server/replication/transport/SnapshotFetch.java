@@ -32,9 +32,10 @@ public record SnapshotFetch(ServerIdentity self, SnapshotSink sink, BooleanSuppl
   /**
    * Returns once the sink has everything, and leaves {@link SnapshotSink#complete} to the caller.
    */
-  public void from(long peer, String peerUrl, Optional<TlsContexts> tls) throws IOException {
+  public void from(long peer, String peerUrl, Optional<TlsContexts> tls, Origin origin)
+      throws IOException {
     var url = PeerUrl.parse(peerUrl).orElseThrow(() -> new IOException("invalid peer URL"));
-    try (var socket = PeerSocket.open(url, tls, TIMEOUT)) {
+    try (var socket = PeerSocket.open(url, tls, origin, TIMEOUT)) {
       socket.send(FrameKind.HELLO, Handshake.identify(self, peer, Hello.Purpose.REPAIR).build());
       var greeting = socket.receive();
       if (greeting.kind() == FrameKind.REFUSAL) {

@@ -4,12 +4,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.keelson.api.peer.FrameKind;
 import dev.keelson.api.peer.Hello;
 import dev.keelson.api.peer.Ping;
-import dev.keelson.api.peer.Refusal;
 import dev.keelson.api.peer.SnapshotBegin;
 import dev.keelson.api.peer.SnapshotEnd;
 import dev.keelson.api.peer.SnapshotResult;
 import dev.keelson.api.peer.SnapshotResume;
-import dev.keelson.api.peer.Welcome;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.replication.transport.DisconnectReason.Cause;
 import dev.keelson.storage.snapshot.ChunkPosition;
@@ -50,14 +48,12 @@ final class SnapshotTransfer implements FrameHandler {
   private long mayReadAtNanos;
   private int attempts;
   private int fruitless;
-  private int ticksInState;
   private String trouble = "no connection";
 
   /** What was asked for. */
   record Order(long peer, long term, SnapshotSource source, TransferListener listener) {}
 
   private enum Phase {
-    GREETING,
     OFFERED,
     STREAMING,
     ENDED
@@ -68,7 +64,7 @@ final class SnapshotTransfer implements FrameHandler {
 
     record Resting(ScheduledFuture<?> retry) implements State {}
 
-    record Dialling() implements State {}
+    record Dialling(Dial dial) implements State {}
 
     record Linked(FrameConnection connection, Phase phase) implements State {}
 
@@ -109,12 +105,10 @@ final class SnapshotTransfer implements FrameHandler {
   }
 
   void tick() {
-    ticksInState++;
-    if (state instanceof State.Linked(var connection, var phase)) {
-      var timing = context.config().timing();
-      if (phase == Phase.GREETING && ticksInState > timing.handshakeTicks()) {
-        connection.close(Cause.SILENT, "handshake timed out");
-      } else if (connection.isSilent(timing.silentTicks())) {
+    if (state instanceof State.Dialling(var dial)) {
+      dial.tick();
+    } else if (state instanceof State.Linked(var connection, var unused)) {
+      if (connection.isSilent(context.config().timing().silentTicks())) {
         connection.close(Cause.SILENT, "timed out waiting for a progress report");
       } else {
         connection.send(FrameKind.PING, Ping.getDefaultInstance());
@@ -125,35 +119,31 @@ final class SnapshotTransfer implements FrameHandler {
   // ---- The connection ---------------------------------------------------------------------------
 
   private void dial() {
-    become(new State.Dialling());
     var urls = context.members().get().find(peer()).map(Member::peerUrls).orElse(List.of());
-    context.dialler().dial(urls, attempts++, this, this::onDialFailed);
+    var dial = new Dial(context, peer(), urls, Hello.Purpose.SNAPSHOT, this::onDialled);
+    state = new State.Dialling(dial);
+    dial.start(attempts++);
   }
 
-  private void onDialFailed(DisconnectReason reason) {
-    if (state instanceof State.Dialling) {
-      retry(reason.detail(), false);
+  private void onDialled(Dial.Result result) {
+    switch (result) {
+      case Dial.Connected connected -> {
+        connected.connection().handTo(this);
+        offer(connected.connection());
+      }
+      case Dial.Refused(var refusal) -> retry("refused: " + refusal.getDetail(), true);
+      case Dial.Rejected(var refusal) -> retry("refused: " + refusal.getDetail(), true);
+      case Dial.Failed failed -> retry(failed.reason().detail(), false);
     }
   }
 
   @Override
-  public void onOpen(FrameConnection connection) {
-    if (!(state instanceof State.Dialling)) {
-      connection.close(Cause.SHUT_DOWN, "");
-      return;
-    }
-    become(new State.Linked(connection, Phase.GREETING));
-    if (connection.meetsItself()) {
-      connection.close(Cause.IO_ERROR, "no process is listening at the peer URL");
-      return;
-    }
-    connection.send(FrameKind.HELLO, context.hello(peer(), Hello.Purpose.SNAPSHOT));
-  }
+  public void onOpen(FrameConnection connection) {}
 
   @Override
   public void onClosed(FrameConnection connection, DisconnectReason reason) {
     if (state instanceof State.Linked(var current, var unused) && current == connection) {
-      retry(reason.cause() + ": " + reason.detail(), reason.cause() == Cause.REFUSED);
+      retry(reason.cause() + ": " + reason.detail(), false);
     }
   }
 
@@ -164,7 +154,7 @@ final class SnapshotTransfer implements FrameHandler {
       fail(trouble);
     } else {
       long millis = backoff.nextMillis(refused);
-      become(new State.Resting(context.after(millis, this::dial)));
+      state = new State.Resting(context.after(millis, this::dial));
     }
   }
 
@@ -174,31 +164,18 @@ final class SnapshotTransfer implements FrameHandler {
     if (!(state instanceof State.Linked(var unused, var phase))) {
       return;
     }
-    if (phase == Phase.GREETING && kind == FrameKind.WELCOME) {
-      onWelcome(connection, Frames.parse(body, Welcome::parseFrom));
-    } else if (phase == Phase.GREETING && kind == FrameKind.REFUSAL) {
-      connection.close(Cause.REFUSED, Frames.parse(body, Refusal::parseFrom).getDetail());
-    } else if (phase == Phase.OFFERED && kind == FrameKind.SNAPSHOT_RESUME) {
+    if (phase == Phase.OFFERED && kind == FrameKind.SNAPSHOT_RESUME) {
       onResume(connection, Frames.parse(body, SnapshotResume::parseFrom));
-    } else if (phase != Phase.GREETING && kind == FrameKind.SNAPSHOT_RESULT) {
+    } else if (kind == FrameKind.SNAPSHOT_RESULT) {
       onResult(Frames.parse(body, SnapshotResult::parseFrom));
-    } else if (phase == Phase.GREETING || kind != FrameKind.SNAPSHOT_PROGRESS) {
+    } else if (kind != FrameKind.SNAPSHOT_PROGRESS) {
       throw new FrameException("unexpected frame " + kind);
     }
   }
 
-  private void onWelcome(FrameConnection connection, Welcome welcome) {
-    var doubt = context.handshake().judge(welcome, peer());
-    if (doubt.isPresent()) {
-      connection.close(Cause.REFUSED, doubt.get().getDetail());
-      return;
-    }
-    offer(connection);
-  }
-
   /** Starts on a connection whose handshake is complete. */
   void offer(FrameConnection connection) {
-    become(new State.Linked(connection, Phase.OFFERED));
+    state = new State.Linked(connection, Phase.OFFERED);
     var list = manifest.encode();
     connection.send(
         FrameKind.SNAPSHOT_BEGIN,
@@ -226,7 +203,7 @@ final class SnapshotTransfer implements FrameHandler {
       fruitless = 0;
       backoff.succeeded();
     }
-    become(new State.Linked(connection, Phase.STREAMING));
+    state = new State.Linked(connection, Phase.STREAMING);
     pump();
   }
 
@@ -251,7 +228,7 @@ final class SnapshotTransfer implements FrameHandler {
       return;
     }
     if (manifest.isEnd(next)) {
-      become(new State.Linked(connection, Phase.ENDED));
+      state = new State.Linked(connection, Phase.ENDED);
       connection.send(FrameKind.SNAPSHOT_END, SnapshotEnd.getDefaultInstance());
       return;
     }
@@ -321,12 +298,12 @@ final class SnapshotTransfer implements FrameHandler {
     if (before instanceof State.Over) {
       return;
     }
-    become(new State.Over());
+    state = new State.Over();
     switch (before) {
       case State.Resting(var retry) -> retry.cancel(false);
       case State.Linked(var connection, var unused) -> connection.close(Cause.SHUT_DOWN, "");
       case State.Queued unused -> {}
-      case State.Dialling unused -> {}
+      case State.Dialling(var dial) -> dial.cancel();
       case State.Over unused -> {}
     }
     LOG.info(
@@ -342,10 +319,5 @@ final class SnapshotTransfer implements FrameHandler {
     } else {
       order.listener().failed(reason);
     }
-  }
-
-  private void become(State now) {
-    state = now;
-    ticksInState = 0;
   }
 }

@@ -1,11 +1,13 @@
 package dev.keelson.server.replication.transport;
 
 import dev.keelson.raft.RaftConfig;
+import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.cluster.version.Features;
 import dev.keelson.tls.TlsContexts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The bounds the transport works within.
@@ -19,6 +21,7 @@ import java.util.Optional;
  * @param timing how patient the transport is
  * @param tls for URLs with https
  * @param reusePort whether other processes may listen on the same ports, if they ask for it too
+ * @param origin the address of this process
  */
 public record TransportConfig(
     List<String> listenUrls,
@@ -28,7 +31,8 @@ public record TransportConfig(
     long snapshotBytesPerSecond,
     Timing timing,
     Optional<TlsContexts> tls,
-    boolean reusePort) {
+    boolean reusePort,
+    Origin origin) {
 
   /** What may wait beside all appends in flight: notices of commits, and what is sent again. */
   private static final long SPARE_OUTBOX_BYTES = 4L << 20;
@@ -47,13 +51,22 @@ public record TransportConfig(
         0,
         Timing.defaults(),
         Optional.empty(),
-        false);
+        false,
+        Origin.UNKNOWN);
   }
 
   /** The same with another pace of snapshots. */
   public TransportConfig withSnapshotBytesPerSecond(long pace) {
     return new TransportConfig(
-        listenUrls, serverVersion, maxFrameBytes, maxOutboxBytes, pace, timing, tls, reusePort);
+        listenUrls,
+        serverVersion,
+        maxFrameBytes,
+        maxOutboxBytes,
+        pace,
+        timing,
+        tls,
+        reusePort,
+        origin);
   }
 
   /** The same with TLS. */
@@ -66,7 +79,8 @@ public record TransportConfig(
         snapshotBytesPerSecond,
         timing,
         contexts,
-        reusePort);
+        reusePort,
+        origin);
   }
 
   /** The same with ports that may be shared, or not. */
@@ -79,7 +93,31 @@ public record TransportConfig(
         snapshotBytesPerSecond,
         timing,
         tls,
-        shared);
+        shared,
+        origin);
+  }
+
+  public TransportConfig withOrigin(Origin own) {
+    return new TransportConfig(
+        listenUrls,
+        serverVersion,
+        maxFrameBytes,
+        maxOutboxBytes,
+        snapshotBytesPerSecond,
+        timing,
+        tls,
+        reusePort,
+        own);
+  }
+
+  /** Whether this process listens on the port of one of these URLs, or advertises it. */
+  boolean hasPortOf(List<String> urls) {
+    return ports(Stream.concat(listenUrls.stream(), origin.advertisedUrls().stream()))
+        .anyMatch(own -> ports(urls.stream()).anyMatch(own::equals));
+  }
+
+  private static Stream<Integer> ports(Stream<String> urls) {
+    return urls.flatMap(url -> PeerUrl.parse(url).stream()).map(PeerUrl::port);
   }
 
   /**

@@ -129,7 +129,8 @@ class BadNetworkTest {
             0,
             TestCluster.TIMING,
             Optional.empty(),
-            false);
+            false,
+            Origin.UNKNOWN);
     var one = cluster.start(1, tiny, atOne);
     cluster.start(2, tiny, atTwo);
     await().until(() -> atOne.events.contains("connected 2"));

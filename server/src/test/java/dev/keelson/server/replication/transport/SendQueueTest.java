@@ -24,35 +24,13 @@ class SendQueueTest {
 
   @Test
   void successorReceivesTheLastEntriesBeforeItStartsItsElection() {
-    var toSuccessor = new SendQueue(1 << 20);
-    var entries = new Message.AppendRequest(1, 2, 1, LogPosition.ZERO, List.of(), 0);
-    var timeoutNow = new Message.TimeoutNow(1, 2, 1);
-
-    toSuccessor.offer(entries);
-    toSuccessor.offer(timeoutNow);
-
-    assertThat(toSuccessor.clear()).containsExactly(entries, timeoutNow);
-  }
-
-  @Test
-  @Tag("OV-shed")
-  void heartbeatOvertakesEntriesAndNeedsNoRoom() {
-    var append = append(1, 10);
-    sendQueue.offer(append);
-    sendQueue.offer(heartbeat(1));
-    sendQueue.offer(heartbeat(2));
-
-    assertThat(sendQueue.poll(false)).isEqualTo(heartbeat(1));
-    assertThat(sendQueue.poll(true)).isEqualTo(heartbeat(2));
-    assertThat(sendQueue.poll(false)).isNull();
-    assertThat(sendQueue.poll(true)).isEqualTo(append);
-    assertThat(sendQueue.poll(true)).isNull();
-    assertThat(sendQueue.bytes()).isZero();
+    assertThat(PeerFrames.isControl(append(1, 10))).isFalse();
+    assertThat(PeerFrames.isControl(new Message.TimeoutNow(1, 2, 1))).isFalse();
   }
 
   @Test
   @Tag("MEM-bound")
-  void fullOfEntriesItTakesNoMoreOfThemButHeartbeats() {
+  void fullQueueTakesNoMore() {
     int taken = 0;
     while (sendQueue.offer(append(taken, 100))) {
       taken++;
@@ -60,8 +38,7 @@ class SendQueueTest {
 
     assertThat(taken).isBetween(1, MAX_BULK_BYTES / 100);
     assertThat(sendQueue.bytes()).isBetween((long) MAX_BULK_BYTES, 2L * MAX_BULK_BYTES);
-    assertThat(sendQueue.offer(heartbeat(1))).isTrue();
-    assertThat(sendQueue.clear()).hasSize(taken + 1);
+    assertThat(sendQueue.poll()).isEqualTo(append(0, 100));
     assertThat(sendQueue.offer(append(1, 100))).isTrue();
   }
 
@@ -100,10 +77,6 @@ class SendQueueTest {
     leader.acknowledge(2, 1);
 
     return leader.takeSent(Message.AppendRequest.class);
-  }
-
-  private static Message heartbeat(long round) {
-    return new Message.Heartbeat(1, 2, 3, 4, round);
   }
 
   private static Message append(long index, int bytes) {

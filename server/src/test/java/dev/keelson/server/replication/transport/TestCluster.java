@@ -66,7 +66,8 @@ final class TestCluster implements AutoCloseable {
         0,
         timing,
         Optional.empty(),
-        false);
+        false,
+        Origin.UNKNOWN);
   }
 
   /** A port that is kept for a member of the test, whether it listens or not. */
@@ -105,7 +106,8 @@ final class TestCluster implements AutoCloseable {
             0,
             TIMING,
             Optional.of(tls),
-            false);
+            false,
+            Origin.UNKNOWN);
     return create(new ServerIdentity(CLUSTER, id), config, listener);
   }
 
