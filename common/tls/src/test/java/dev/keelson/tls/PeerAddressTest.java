@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** A peer's certificate may match any name of the address that the peer connects from. */
 class PeerAddressTest {
   @TempDir private Path directory;
+
+  private static CallerLookups patient() {
+    return new CallerLookups(Duration.ofMinutes(5), System::nanoTime);
+  }
 
   private void check(String certified, String remote) throws Exception {
     var hosts =
@@ -47,7 +52,7 @@ class PeerAddressTest {
         };
     var leaf = Draft.leaf("EC-256").with(Draft.NAMES, false, Draft.names("DNS:" + certified));
     new CertificateRules(
-            List.of(), new TlsSettings.Allowed(List.of(), List.of(), false), reverseOnly)
+            List.of(), new TlsSettings.Allowed(List.of(), List.of(), false), reverseOnly, patient())
         .checkCaller(ParsedCertificate.of(leaf.selfSigned()), remote);
   }
 
@@ -81,7 +86,8 @@ class PeerAddressTest {
         };
     var leaf = Draft.leaf("EC-256").with(Draft.NAMES, false, Draft.names("DNS:m1.store.test"));
 
-    new CertificateRules(List.of(), new TlsSettings.Allowed(List.of(), List.of(), false), lookup)
+    new CertificateRules(
+            List.of(), new TlsSettings.Allowed(List.of(), List.of(), false), lookup, patient())
         .checkCaller(ParsedCertificate.of(leaf.selfSigned()), "10.0.0.1");
 
     assertThat(reversed).isEmpty();

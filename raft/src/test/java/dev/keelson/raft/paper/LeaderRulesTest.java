@@ -5,10 +5,12 @@ import static dev.keelson.raft.ScriptedMember.entriesAfter;
 import static dev.keelson.raft.ScriptedMember.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Effect;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.EntryType;
 import dev.keelson.raft.HardState;
+import dev.keelson.raft.Input;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.PeerProgress;
@@ -327,5 +329,20 @@ class LeaderRulesTest {
 
     assertThat(leader.takeSent(Message.AppendRequest.class))
         .containsExactly(new Message.AppendRequest(1, 2, 1, new LogPosition(1, 2), List.of(), 1));
+  }
+
+  @Test
+  void probeInTransitIsNotSentAgain() {
+    var entries = List.of(new Entry(1, 1, EntryType.COMMAND, Bytes.wrap(new byte[1 << 20])));
+    var leader = ScriptedMember.of(3, new HardState(1, 0, 0), entries).elected();
+    leader.receive(new Message.AppendRejected(2, 1, 2, 1, LogPosition.ZERO));
+    leader.takeSent();
+
+    leader.step(new Input.Tick());
+    leader.receive(new Message.HeartbeatResponse(2, 1, 2, 0));
+
+    assertThat(leader.takeSent(Message.AppendRequest.class))
+        .singleElement()
+        .satisfies(probe -> assertThat(probe.entries()).isEmpty());
   }
 }

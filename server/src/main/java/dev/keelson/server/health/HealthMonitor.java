@@ -44,7 +44,7 @@ public final class HealthMonitor {
     boolean reachesLeader =
         status.isLeader()
             || (status.hasLeader() && transport.isConnected(status.leaderId(), Duration.ZERO));
-    var progress = meter.tick(status, stages, peers.commitIndex(), reachesLeader);
+    var progress = meter.tick(status, stages, peers, reachesLeader);
     long walMicros = walLatencyNanos.getAsLong() / 1_000;
     var own = health.facts(meter.conditions(progress), progress, walMicros, stages.unsyncedBytes());
     report(own, peers, status);

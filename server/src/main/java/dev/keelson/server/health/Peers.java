@@ -1,5 +1,7 @@
 package dev.keelson.server.health;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.api.peer.Ping.Pace;
 import dev.keelson.raft.membership.Configuration;
 import dev.keelson.raft.quorum.JointConfig;
@@ -71,6 +73,15 @@ final class Peers {
         .mapToLong(report -> report.pong().getPace().getCommitIndex())
         .max()
         .orElse(-1);
+  }
+
+  /** Whether a voter that has the committed entries is receiving a large frame from this member. */
+  boolean isAnyReceiving() {
+    return supporters().stream()
+        .anyMatch(
+            id ->
+                requireNonNull(reports.get(id)).pong().getReceiving()
+                    && !has(id, Condition.LOG_BEHIND));
   }
 
   /** Whether a quorum without this member has reported such a pace within this time. */

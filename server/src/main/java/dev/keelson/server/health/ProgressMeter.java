@@ -54,12 +54,9 @@ final class ProgressMeter {
     this.recentLags = new long[(int) (policy.timeoutMillis() / policy.tickMillis())];
   }
 
-  /**
-   * Takes the next sample.
-   *
-   * @param peerCommit the highest commit index that a peer has reported; -1 if none has
-   */
-  Progress tick(RaftStatus status, Stages current, long peerCommit, boolean reachesLeader) {
+  /** Takes the next sample. */
+  Progress tick(RaftStatus status, Stages current, Peers peers, boolean reachesLeader) {
+    long peerCommit = peers.commitIndex();
     now += policy.tickMillis();
     if (status.durableIndex() != durableIndex || status.durableIndex() == status.lastIndex()) {
       durableIndex = status.durableIndex();
@@ -68,7 +65,9 @@ final class ProgressMeter {
     }
     if (!status.isLeader()
         || status.commitIndex() != commitIndex
-        || status.commitIndex() == status.lastIndex()) {
+        || status.commitIndex() == status.lastIndex()
+        // A narrow link makes a large entry slow, and another leader would not help.
+        || peers.isAnyReceiving()) {
       commitIndex = status.commitIndex();
       committedAt = now;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
+import java.net.InetAddress;
 import org.junit.jupiter.api.Test;
 
 /** What the transport is told is what the flags say. */
@@ -29,5 +30,17 @@ class TransportFlagsTest {
   @Test
   void withoutTheFlagTheyAreNotHeldBack() throws ConfigException {
     assertThat(PeerTransportSettings.of(ServerConfig.of()).snapshotBytesPerSecond()).isZero();
+  }
+
+  @Test
+  void featureGateSetsTheSourceAddress() throws ConfigException {
+    String urls =
+        "--initial-advertise-peer-urls=http://127.0.0.1:2380,http://m1.test:2380,http://192.0.2.7:2380";
+    var gated = ServerConfig.of(urls, "--feature-gates=SetMemberLocalAddr=true");
+
+    assertThat(PeerTransportSettings.of(gated).origin().source())
+        .map(InetAddress::getHostAddress)
+        .contains("192.0.2.7");
+    assertThat(PeerTransportSettings.of(ServerConfig.of(urls)).origin().source()).isEmpty();
   }
 }

@@ -60,21 +60,21 @@ class EtcdCommandTest {
   }
 
   @Test
-  void whatHasNoMeaningHereIsAcceptedWithOneLine() {
+  void settingsWithoutEffectAreAcceptedWithAWarning() {
     var run =
         run(
             List.of(
                 "--max-wals=9",
                 "--enable-pprof",
-                "--feature-gates=InitialCorruptCheck=true",
+                "--feature-gates=InitialCorruptCheck=true,SetMemberLocalAddr=true",
                 "--vv"),
             Map.of("ETCD_MEMORY_MLOCK", "true", "ETCD_RAFT_READ_TIMEOUT", "6s"));
 
     assertThat(run.warnings())
         .containsExactly(
             "ignored etcd settings that have no effect in Keelson: --max-wals,"
-                + " --enable-pprof, --feature-gates, --vv, ETCD_MEMORY_MLOCK,"
-                + " ETCD_RAFT_READ_TIMEOUT");
+                + " --enable-pprof, --vv, ETCD_MEMORY_MLOCK, ETCD_RAFT_READ_TIMEOUT",
+            "ignored feature gates that have no effect in Keelson: InitialCorruptCheck");
   }
 
   @ParameterizedTest(name = "{0}")

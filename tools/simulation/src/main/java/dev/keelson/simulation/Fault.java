@@ -107,7 +107,9 @@ record Fault(long atNanos, Kind kind, Victim victim, int choice, long durationNa
     /** The victim's free disk space is slightly below its reserve, for three times the duration. */
     NEARLY_FULL_DISK,
     /** The victim's store has a corrupt block or read errors, or cannot be opened any more. */
-    BAD_STORE;
+    BAD_STORE,
+    /** What the victim sends is limited to between 0.1 and 100 Mbit/s on each connection. */
+    NARROW;
 
     /** Drawn before all other kinds; the order keeps the draws of older seeds. */
     static final List<Kind> FIRST = List.copyOf(EnumSet.range(POWER_LOSS, TRANSFER));

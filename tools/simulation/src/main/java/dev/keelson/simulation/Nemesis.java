@@ -60,6 +60,7 @@ final class Nemesis {
           world
               .network()
               .clog(victim.id(), other.id(), Math.min(fault.durationNanos(), 5_000_000_000L));
+      case NARROW -> narrow(victim, fault);
       case SLOW_DISK -> slowDisk(victim, fault);
       case TRANSFER ->
           victim
@@ -215,6 +216,13 @@ final class Nemesis {
 
   private static void reportBroken(SimulatedMember from, SimulatedMember to) {
     from.life().ifPresent(life -> life.plan(0, () -> life.router().onDisconnected(to.id())));
+  }
+
+  private void narrow(SimulatedMember victim, Fault fault) {
+    long bytesPerSecond = 12_500L * pick(List.of(1, 10, 100, 200, 1_000), fault.choice());
+    for (var peer : world.members()) {
+      world.network().narrow(victim.id(), peer.id(), bytesPerSecond, fault.durationNanos());
+    }
   }
 
   private void bridge(SimulatedMember victim, Fault fault) {

@@ -1,5 +1,6 @@
 package dev.keelson.simulation;
 
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -34,6 +35,30 @@ public final class Network {
     long garbledUntil;
     long slowNanos;
     long lastArrival;
+    long narrowUntil;
+    long bytesPerSecond;
+
+    /** When each connection will have sent what it has queued. */
+    final Map<Connection, Long> busyUntil = new EnumMap<>(Connection.class);
+  }
+
+  /** The connections of a link. Each has its own queue while the link is narrow. */
+  public enum Connection {
+    CONTROL,
+    DATA,
+    SNAPSHOT
+  }
+
+  /** What a message occupies. */
+  record Cargo(Connection connection, long bytes) {
+    static final Cargo SMALL = new Cargo(Connection.CONTROL, 64);
+
+    /** Simulated values have a few bytes, and stand for large ones. */
+    private static final int SCALE = 2_000;
+
+    static Cargo of(Connection connection, long payloadBytes) {
+      return new Cargo(connection, SMALL.bytes + SCALE * payloadBytes);
+    }
   }
 
   Network(Timeline timeline, Settings.Speeds speeds, Chance chance) {
@@ -68,6 +93,13 @@ public final class Network {
 
   void clog(long from, long to, long nanos) {
     link(from, to).cloggedUntil = timeline.now() + nanos;
+  }
+
+  /** Limits each connection in this direction for a while. */
+  void narrow(long from, long to, long bytesPerSecond, long nanos) {
+    var link = link(from, to);
+    link.bytesPerSecond = bytesPerSecond;
+    link.narrowUntil = timeline.now() + nanos;
   }
 
   void garble(long from, long to, long nanos) {
@@ -106,32 +138,35 @@ public final class Network {
     link.cuts = 0;
     link.cloggedUntil = 0;
     link.garbledUntil = 0;
+    link.narrowUntil = 0;
     link.slowNanos = 0;
   }
 
   /** Carries a message, which may be lost or arrive twice. */
-  void carry(long from, long to, int actor, Runnable arrival) {
+  void carry(long from, long to, Cargo cargo, int actor, Runnable arrival) {
     if (!healed && chance.happens(speeds.drop())) {
       return;
     }
-    deliver(from, to, actor, arrival);
+    deliver(from, to, cargo, actor, arrival);
     if (!healed && chance.happens(speeds.twice())) {
-      deliver(from, to, actor, arrival);
+      deliver(from, to, cargo, actor, arrival);
     }
   }
 
   /** As a connection does: once, if the link is open both when it is sent and when it arrives. */
-  void carryReliably(long from, long to, int actor, Runnable arrival) {
-    deliver(from, to, actor, arrival);
+  void carryReliably(long from, long to, Cargo cargo, int actor, Runnable arrival) {
+    deliver(from, to, cargo, actor, arrival);
   }
 
-  private void deliver(long from, long to, int actor, Runnable arrival) {
+  private void deliver(long from, long to, Cargo cargo, int actor, Runnable arrival) {
     if (isCut(from, to)) {
       return;
     }
+    var link = link(from, to);
     long delay = delay(from, to);
-    if (ordered) {
-      var link = link(from, to);
+    if (link.narrowUntil > timeline.now()) {
+      delay = enqueue(link, cargo, delay);
+    } else if (ordered) {
       delay = Math.max(delay, link.lastArrival - timeline.now());
       link.lastArrival = timeline.now() + delay;
     }
@@ -143,6 +178,21 @@ public final class Network {
             arrival.run();
           }
         });
+  }
+
+  /** Returns when the message arrives, which is after all earlier ones of its connection. */
+  private long enqueue(Link link, Cargo cargo, long delay) {
+    long now = timeline.now();
+    long begins = Math.max(now + delay, link.busyUntil.getOrDefault(cargo.connection, 0L));
+    long sent = begins + cargo.bytes * 1_000_000_000 / link.bytesPerSecond;
+    long arrives = Math.max(begins, Math.min(sent, link.narrowUntil));
+    link.busyUntil.put(cargo.connection, arrives);
+    return arrives - now;
+  }
+
+  /** Whether data is in transit on a narrow link. */
+  boolean isSending(long from, long to) {
+    return link(from, to).busyUntil.getOrDefault(Connection.DATA, 0L) > timeline.now();
   }
 
   /** How long a message takes now. */

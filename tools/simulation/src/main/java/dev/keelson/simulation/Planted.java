@@ -34,6 +34,11 @@ public interface Planted {
     return message;
   }
 
+  /** The connection that carries a Raft message instead. */
+  default Network.Connection connection(Network.Connection sound) {
+    return sound;
+  }
+
   /** The handler of watch streams. */
   default StreamHandler<WatchRequest, WatchResponse> watch(
       MemberLife by, StreamHandler<WatchRequest, WatchResponse> sound) {

@@ -290,6 +290,9 @@ public record Settings(
     if (faults.containsKey(Fault.Kind.GARBLE) || faults.containsKey(Fault.Kind.BRIDGE)) {
       faults.put(Fault.Kind.BAD_STORE, 0.15);
     }
+    if (faults.containsKey(Fault.Kind.CLOG) && faults.containsKey(Fault.Kind.TRANSFER)) {
+      faults.put(Fault.Kind.NARROW, 0.3);
+    }
     return new Settings(
         voters, sizes, speeds, faults, all.withTenants(hasTenants ? 2 : 0), tasks, horizonNanos);
   }

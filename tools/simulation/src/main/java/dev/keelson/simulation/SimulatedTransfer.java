@@ -121,6 +121,7 @@ final class SimulatedTransfer {
         .carryReliably(
             sender.id(),
             receiver.id(),
+            new Network.Cargo(Network.Connection.SNAPSHOT, CHUNK_BYTES),
             receiver.actor(),
             () -> world.processOf(peer).ifPresent(there -> there.enter(() -> run(there, step))));
   }
@@ -143,6 +144,7 @@ final class SimulatedTransfer {
         .carryReliably(
             receiver.id(),
             sender.id(),
+            Network.Cargo.SMALL,
             sender.actor(),
             () ->
                 sender.enter(

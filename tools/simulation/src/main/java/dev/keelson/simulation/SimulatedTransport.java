@@ -67,11 +67,27 @@ final class SimulatedTransport implements MemberTransport {
     }
     byte[] frame = PeerFrames.encode(message);
     var damaged = world.network().garbled(life.id(), to, frame);
+    var connection =
+        PeerFrames.isControl(message) ? Network.Connection.CONTROL : Network.Connection.DATA;
+    var cargo = Network.Cargo.of(world.planted().connection(connection), payloadBytes(message));
     if (damaged.isPresent()) {
-      carry(to, _ -> refuse(damaged.get(), to));
+      carry(to, cargo, _ -> refuse(damaged.get(), to));
     } else {
-      carry(to, receiver -> receiver.router().onMessage(PeerFrames.decode(frame, life.id(), to)));
+      carry(
+          to,
+          cargo,
+          receiver -> receiver.router().onMessage(PeerFrames.decode(frame, life.id(), to)));
     }
+  }
+
+  private static long payloadBytes(Message message) {
+    return switch (message) {
+      case Message.AppendRequest append ->
+          append.entries().stream().mapToLong(entry -> entry.payload().length()).sum();
+      case Message.ForwardProposals forward ->
+          forward.proposals().stream().mapToLong(one -> one.payload().length()).sum();
+      default -> 0;
+    };
   }
 
   /** Whether there is no connection to this peer, and none can be made now. */
@@ -118,6 +134,7 @@ final class SimulatedTransport implements MemberTransport {
     byte[] body = questions.toByteArray();
     carry(
         peer,
+        Network.Cargo.SMALL,
         receiver -> {
           try {
             receiver.router().onLeaseQuestions(life.id(), LeaseQuestions.parseFrom(body));
@@ -132,6 +149,7 @@ final class SimulatedTransport implements MemberTransport {
     byte[] body = answers.toByteArray();
     carry(
         peer,
+        Network.Cargo.SMALL,
         receiver -> {
           try {
             receiver.router().onLeaseAnswers(life.id(), LeaseAnswers.parseFrom(body));
@@ -163,10 +181,10 @@ final class SimulatedTransport implements MemberTransport {
   }
 
   void dial(long peer) {
-    carry(peer, _ -> {});
+    carry(peer, Network.Cargo.SMALL, _ -> {});
   }
 
-  private void carry(long peer, Consumer<MemberLife> arrival) {
+  private void carry(long peer, Network.Cargo cargo, Consumer<MemberLife> arrival) {
     world
         .find(peer)
         .ifPresent(
@@ -174,7 +192,11 @@ final class SimulatedTransport implements MemberTransport {
                 world
                     .network()
                     .carry(
-                        life.id(), peer, receiver.actor(), () -> arrive(receiver, peer, arrival)));
+                        life.id(),
+                        peer,
+                        cargo,
+                        receiver.actor(),
+                        () -> arrive(receiver, peer, arrival)));
   }
 
   private void arrive(SimulatedMember receiver, long addressee, Consumer<MemberLife> arrival) {
@@ -239,6 +261,7 @@ final class SimulatedTransport implements MemberTransport {
         .carryReliably(
             by.id(),
             life.id(),
+            Network.Cargo.SMALL,
             life.actor(),
             () -> life.enter(() -> life.refusedBy(by, replaced, detail)));
   }
@@ -346,7 +369,9 @@ final class SimulatedTransport implements MemberTransport {
         && isConnected(peer, Duration.ZERO)
         && !there.get().member().isPaused()
         && there.get().stalledFor("keelson-replica") <= 0) {
-      last = new Pong(there.get(), world.planted().heard(there.get().pong()), life.now());
+      var pong =
+          there.get().pong().toBuilder().setReceiving(world.network().isSending(life.id(), peer));
+      last = new Pong(there.get(), world.planted().heard(pong.build()), life.now());
       pongs.put(peer, last);
     }
     return Optional.ofNullable(last)

@@ -19,7 +19,7 @@ record Hunt(LongFunction<Plan> plans, long first) {
 
   private static final int SEEDS = 400;
   private static final Set<Fault.Kind> LATER_FAULTS =
-      Set.of(Fault.Kind.NEARLY_FULL_DISK, Fault.Kind.BAD_STORE);
+      Set.of(Fault.Kind.NEARLY_FULL_DISK, Fault.Kind.BAD_STORE, Fault.Kind.NARROW);
 
   /** In the plans that seeds draw. */
   static Hunt from(long first) {

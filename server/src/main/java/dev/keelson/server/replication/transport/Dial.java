@@ -29,6 +29,7 @@ final class Dial implements FrameHandler, Dialler.Listener {
   private List<InetAddress> addresses = List.of();
   private long lookupMillis;
   private boolean isConnecting;
+  private boolean isOverdue;
   private boolean wasReached;
   private boolean isOver;
   private int ticks;
@@ -83,6 +84,7 @@ final class Dial implements FrameHandler, Dialler.Listener {
         context.after(
             CALLBACK_AFTER_MILLIS,
             () -> {
+              isOverdue = true;
               if (!isOver && !wasReached && directFailure == null) {
                 requestCallback();
               }
@@ -122,7 +124,7 @@ final class Dial implements FrameHandler, Dialler.Listener {
 
   /** Whether it waits for an answer from an address that may be out of date. */
   boolean isUnanswered() {
-    return isConnecting && connection == null;
+    return isConnecting && isOverdue && connection == null;
   }
 
   // ---- The direct connection --------------------------------------------------------------------

@@ -44,6 +44,7 @@ final class FrameConnection extends ByteToMessageDecoder {
   private int maxFrameBytes = HANDSHAKE_FRAME_BYTES;
   private boolean open = true;
   private boolean heard;
+  private boolean isInFrame;
   private int silentTicks;
   private long backlogAtTick;
   private @Nullable DirectWriter direct;
@@ -164,6 +165,11 @@ final class FrameConnection extends ByteToMessageDecoder {
     }
   }
 
+  /** Whether a frame has partly arrived, and has grown during the last tick. */
+  boolean isReceiving() {
+    return isInFrame && (heard || silentTicks == 0);
+  }
+
   /** Called once per tick; true if nothing was received in this many ticks together. */
   boolean isSilent(int limitTicks) {
     boolean reading = channel.config().isAutoRead();
@@ -208,7 +214,8 @@ final class FrameConnection extends ByteToMessageDecoder {
       if (length < Frames.KIND_BYTES || length > maxFrameBytes) {
         throw new FrameException(Frames.describeBadLength(in, length, maxFrameBytes));
       }
-      if (in.readableBytes() < Frames.HEADER_BYTES + length) {
+      isInFrame = in.readableBytes() < Frames.HEADER_BYTES + length;
+      if (isInFrame) {
         if (length > SLICE_BYTES) {
           awaitRest(in, Frames.HEADER_BYTES + length - in.readableBytes());
         }

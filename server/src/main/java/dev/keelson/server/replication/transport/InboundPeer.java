@@ -122,7 +122,7 @@ final class InboundPeer implements FrameHandler {
       case State.Peer(var peer, var counters) -> {
         if (kind == FrameKind.PING) {
           var ping = Frames.parse(body, Ping::parseFrom);
-          connection.send(FrameKind.PONG, context.presence().pong(ping));
+          connection.send(FrameKind.PONG, context.presence().pong(ping, connection));
         } else {
           context.deliver(peer, counters, kind, body);
         }

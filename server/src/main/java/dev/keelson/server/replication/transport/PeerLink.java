@@ -370,7 +370,8 @@ final class PeerLink implements FrameHandler {
     } else if (accepted == null) {
       return; // only a peer whose own hello is still accepted may send messages
     } else if (kind == FrameKind.PING) {
-      accepted.send(FrameKind.PONG, context.presence().pong(Frames.parse(body, Ping::parseFrom)));
+      accepted.send(
+          FrameKind.PONG, context.presence().pong(Frames.parse(body, Ping::parseFrom), accepted));
     } else {
       context.deliver(peer, counters, kind, body);
     }

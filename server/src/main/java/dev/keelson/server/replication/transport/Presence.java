@@ -9,10 +9,11 @@ final class Presence {
   private volatile boolean suspended;
   private volatile LongSupplier epochMillis = () -> 0;
 
-  /** The response to a ping. */
-  Ping pong(Ping ping) {
+  /** The response to a ping of the peer that has dialled this connection. */
+  Ping pong(Ping ping, FrameConnection from) {
     return own.toBuilder()
         .setStamp(ping.getStamp())
+        .setReceiving(from.isReceiving())
         .setEpochMillis(epochMillis.getAsLong())
         .build();
   }

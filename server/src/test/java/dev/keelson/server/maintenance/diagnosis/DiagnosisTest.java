@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** States that real members cannot be put into cheaply; the rest are in the scenario tests. */
 class DiagnosisTest {
@@ -190,6 +192,23 @@ class DiagnosisTest {
 
   private static String condition(String name) {
     return "keelson_member_condition{condition=\"%s\"} 1\n".formatted(name);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "blocked, 'connects to m1, but connections in the other direction fail at'",
+    "unresolved, whose host name does not resolve on m1",
+    "slow_lookup, whose last DNS lookup took over a second on m1"
+  })
+  void dialProblemNamesBothMembers(String problem, String text) {
+    var dialler =
+        with(1, "keelson_peer_dial_problem{peer=\"3\",problem=\"%s\"} 1.0".formatted(problem));
+
+    assertThat(diagnose(dialler, well(2), well(3)))
+        .singleElement()
+        .satisfies(found -> assertThat(found.about()).isEqualTo("m3"))
+        .extracting(Finding::problem, STRING)
+        .contains(text);
   }
 
   @Test

@@ -29,9 +29,15 @@ final class FaultyLink implements AutoCloseable {
   private final Condition thawed = lock.newCondition();
   private boolean frozen;
 
+  private volatile boolean freezesOnlyForward;
+
   FaultyLink(int targetPort) throws IOException {
+    this(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), targetPort);
+  }
+
+  FaultyLink(ServerSocket server, int targetPort) {
     this.targetPort = targetPort;
-    this.server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    this.server = server;
     start(this::accept);
   }
 
@@ -58,6 +64,12 @@ final class FaultyLink implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** What the dialler sends stays in the queues, as behind a full link. */
+  void holdForward() {
+    freezesOnlyForward = true;
+    freeze(true);
   }
 
   void cutAll() {
@@ -97,7 +109,9 @@ final class FaultyLink implements AutoCloseable {
       for (int count = from.getInputStream().read(buffer);
           count >= 0;
           count = from.getInputStream().read(buffer)) {
-        awaitThaw();
+        if (forward || !freezesOnlyForward) {
+          awaitThaw();
+        }
         carried += count;
         if (forward && carried > flipAt.get() && flipAt.getAndSet(NEVER) != NEVER) {
           buffer[count - 1] ^= 1;

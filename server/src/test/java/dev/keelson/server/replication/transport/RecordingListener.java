@@ -1,5 +1,6 @@
 package dev.keelson.server.replication.transport;
 
+import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.raft.Message;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -8,11 +9,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class RecordingListener implements PeerListener {
   final List<Message> messages = new CopyOnWriteArrayList<>();
   final List<String> events = new CopyOnWriteArrayList<>();
+  final List<LeaseQuestions> leaseQuestions = new CopyOnWriteArrayList<>();
   final List<Long> gone = new CopyOnWriteArrayList<>();
 
   @Override
   public void onMessage(Message message) {
     messages.add(message);
+  }
+
+  @Override
+  public void onLeaseQuestions(long peer, LeaseQuestions questions) {
+    leaseQuestions.add(questions);
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.keelson.api.peer.FrameKind;
 import dev.keelson.raft.Message;
+import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.tls.CertificateAuthority;
 import dev.keelson.tls.CertificateFiles;
 import dev.keelson.tls.CertificateProfile;
@@ -103,6 +104,29 @@ class SecurePeersTest {
     cluster.start(2, contexts("two", authority, "127.0.0.1"), atTwo);
     assertConnected(atOne, atTwo);
 
+    var message = new Message.TimeoutNow(1, 2, 5);
+    one.send(message);
+    one.flush();
+
+    await().until(() -> atTwo.messages.contains(message));
+  }
+
+  @Test
+  void callbackPassesTheSameChecks() throws Exception {
+    var urls = List.of("https://127.0.0.1:" + cluster.reservePort());
+    cluster.join(2, urls);
+    var blocked = TestCluster.config(0).withOrigin(new Origin(urls, Optional.empty()));
+    var identity = new ServerIdentity(TestCluster.CLUSTER, 2);
+
+    try (var _ =
+        cluster.create(
+            identity, blocked.withTls(Optional.of(connectingAs("root", "two"))), atTwo)) {
+      await().until(() -> !log.containing("the caller cannot be member").isEmpty());
+      assertThat(atOne.events).isEmpty();
+    }
+    cluster.create(
+        identity, blocked.withTls(Optional.of(contexts("two", authority, "127.0.0.1"))), atTwo);
+    assertConnected(atOne, atTwo);
     var message = new Message.TimeoutNow(1, 2, 5);
     one.send(message);
     one.flush();

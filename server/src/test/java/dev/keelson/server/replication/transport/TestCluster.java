@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.keelson.machine.disk.MemoryDisk;
 import dev.keelson.machine.net.ReservedPort;
 import dev.keelson.machine.testing.SeededRandom;
+import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.time.SystemClock;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
@@ -38,6 +39,11 @@ final class TestCluster implements AutoCloseable {
 
   /** What threads of the transports threw: nothing, unless the test makes them. */
   final List<Throwable> bugs = new CopyOnWriteArrayList<>();
+
+  /** For the transports that are started next. */
+  AddressLookup lookup = AddressLookup.ofMachine();
+
+  Clock clock = new SystemClock();
 
   private final List<NettyPeerTransport> transports = new ArrayList<>();
   private final List<ReservedPort> ports = new ArrayList<>();
@@ -132,9 +138,10 @@ final class TestCluster implements AutoCloseable {
             identity,
             config,
             disks(members::get),
-            new SystemClock(),
+            clock,
             new SeededRandom(identity.memberId()),
-            (_, bug) -> bugs.add(bug));
+            (_, bug) -> bugs.add(bug),
+            lookup);
     transports.add(transport);
     transport.start(listener, sink);
     return transport;
