@@ -178,12 +178,7 @@ final class Dial implements FrameHandler, Dialler.Listener {
    * on another host passes the handshake, and must not receive the peer's messages.
    */
   boolean isAtPeerUrl(FrameConnection caller) {
-    if (PeerUrl.anySecure(urls)) {
-      // CallerCheck has compared a certificate with the peer's URLs.
-      return caller.certificate().isPresent()
-          || (caller.isEncrypted() && caller.comesFrom(addresses));
-    }
-    return caller.comesFrom(addresses);
+    return caller.comesFrom(addresses) && (caller.isEncrypted() || !PeerUrl.anySecure(urls));
   }
 
   void onCallback(FrameConnection caller) {

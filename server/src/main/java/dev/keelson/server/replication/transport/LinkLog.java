@@ -94,7 +94,7 @@ final class LinkLog {
     unanswered = counts ? Math.min(unanswered + 1, 2) : 0;
     if (begins(DialProblem.BLOCKED, unanswered == 2)) {
       LOG.warn(
-          "peer connects to this member but cannot be dialled member={} peer={} name={} remote={}"
+          "peer connects to this member but cannot be dialed member={} peer={} name={} remote={}"
               + " detail=\"{}\": {}",
           self,
           peer,

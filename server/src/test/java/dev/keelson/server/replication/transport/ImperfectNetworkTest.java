@@ -173,7 +173,7 @@ class ImperfectNetworkTest {
     assertThat(delivered.join()).isEqualTo("delivered");
     assertThat(sink.completed).isEqualTo(snapshot.files());
     await().until(() -> problemsOfOne().contains(DialProblem.BLOCKED));
-    assertThat(log.containing("cannot be dialled member=1 peer=2")).hasSize(1);
+    assertThat(log.containing("cannot be dialed member=1 peer=2")).hasSize(1);
     assertThat(two.stats().getFirst().problems()).isEmpty();
 
     try (var _ =
