@@ -1,9 +1,11 @@
 package dev.keelson.server.replication.transport;
 
+import com.google.protobuf.ByteString;
+import dev.keelson.api.peer.CallbackRequest;
 import dev.keelson.api.peer.FrameKind;
 import dev.keelson.api.peer.Hello;
-import dev.keelson.api.peer.Ping;
 import dev.keelson.server.replication.transport.DisconnectReason.Cause;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,15 +53,15 @@ final class AcceptedLinks {
   }
 
   /** Returns false if the peer cannot be asked. */
-  boolean requestCallback(Dial dial) {
+  boolean requestCallback(Dial dial, List<InetAddress> addresses) {
     var accepted = byPeer.get(dial.peer());
-    if (accepted == null
-        || !accepted.hello.getCallsBack()
-        || !dial.isAtPeerUrl(accepted.connection)) {
+    if (accepted == null || !accepted.hello.getCallsBack() || addresses.isEmpty()) {
       return false;
     }
     waiting.add(dial);
-    accepted.connection.send(FrameKind.CALLBACK_REQUEST, Ping.getDefaultInstance());
+    var request = CallbackRequest.newBuilder();
+    addresses.forEach(address -> request.addAddresses(ByteString.copyFrom(address.getAddress())));
+    accepted.connection.send(FrameKind.CALLBACK_REQUEST, request.build());
     return true;
   }
 
@@ -74,7 +76,7 @@ final class AcceptedLinks {
   /** Takes a connection that has passed the handshake with the purpose {@code CALLBACK}. */
   void onCallback(long peer, FrameConnection connection) {
     for (Dial dial : waiting) {
-      if (dial.peer() == peer && dial.isAtPeerUrl(connection)) {
+      if (dial.peer() == peer) {
         waiting.remove(dial);
         dial.onCallback(connection);
         return;

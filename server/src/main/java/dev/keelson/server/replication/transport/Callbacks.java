@@ -1,8 +1,16 @@
 package dev.keelson.server.replication.transport;
 
+import com.google.protobuf.ByteString;
+import dev.keelson.api.peer.CallbackRequest;
 import dev.keelson.api.peer.Hello;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -22,11 +30,26 @@ final class Callbacks {
     this.handlers = handlers;
   }
 
-  void open(long peer, List<String> urls, int attempt) {
+  void open(long peer, List<String> urls, int attempt, CallbackRequest request) {
     if (dials.stream().filter(dial -> dial.peer() == peer).count() < MAX_PER_PEER) {
       var dial = new Dial(context, peer, urls, Hello.Purpose.CALLBACK, this::onResult);
       dials.add(dial);
-      dial.start(attempt);
+      // Without a local one, NAT may still supply the address.
+      var source =
+          request.getAddressesList().stream().flatMap(one -> local(one).stream()).findFirst();
+      dial.start(
+          attempt, source.isPresent() ? new Origin(List.of(), source) : context.config().origin());
+    }
+  }
+
+  /** Empty unless this host has the address. */
+  private static Optional<InetAddress> local(ByteString bytes) {
+    try (var socket = new Socket(Proxy.NO_PROXY)) {
+      var address = InetAddress.getByAddress(bytes.toByteArray());
+      socket.bind(new InetSocketAddress(address, 0));
+      return Optional.of(address);
+    } catch (IOException e) {
+      return Optional.empty();
     }
   }
 

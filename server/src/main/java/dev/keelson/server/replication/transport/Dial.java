@@ -80,6 +80,10 @@ final class Dial implements FrameHandler, Dialler.Listener {
 
   /** The attempt's number chooses the URL and the address. */
   void start(int attempt) {
+    start(attempt, context.config().origin());
+  }
+
+  void start(int attempt, Origin origin) {
     var unused =
         context.after(
             CALLBACK_AFTER_MILLIS,
@@ -89,7 +93,7 @@ final class Dial implements FrameHandler, Dialler.Listener {
                 requestCallback();
               }
             });
-    context.dialler().dial(urls, attempt, this, this);
+    context.dialler().dial(urls, attempt, origin, this, this);
   }
 
   void cancel() {
@@ -170,23 +174,24 @@ final class Dial implements FrameHandler, Dialler.Listener {
 
   private boolean requestCallback() {
     boolean carriesData = purpose == Hello.Purpose.RAFT || purpose == Hello.Purpose.SNAPSHOT;
-    return carriesData && context.accepted().requestCallback(this);
+    return carriesData && context.accepted().requestCallback(this, addresses);
   }
 
   /**
    * Whether a caller is where a direct connection would lead. A copy of the peer's data directory
    * on another host passes the handshake, and must not receive the peer's messages.
    */
-  boolean isAtPeerUrl(FrameConnection caller) {
+  private boolean isAtPeerUrl(FrameConnection caller) {
     return caller.comesFrom(addresses) && (caller.isEncrypted() || !PeerUrl.anySecure(urls));
   }
 
   void onCallback(FrameConnection caller) {
-    if (connection == null) {
+    if (connection == null && isAtPeerUrl(caller)) {
       caller.handTo(this);
       greet(caller, true);
     } else {
-      caller.close(Cause.SUPERSEDED, "the peer has answered at its URL");
+      caller.close(Cause.STRANGER, "the callback is not needed, or comes from another address");
+      onNoCallback();
     }
   }
 

@@ -52,7 +52,8 @@ final class Dialler {
    * @param attempt counts up; chooses the URL and the address
    * @param handler gets the connection, if there is one
    */
-  void dial(List<String> urls, int attempt, FrameHandler handler, Listener listener) {
+  void dial(
+      List<String> urls, int attempt, Origin origin, FrameHandler handler, Listener listener) {
     if (urls.isEmpty()) {
       listener.onFailed(unreachable("the member has no peer URL"));
       return;
@@ -69,25 +70,27 @@ final class Dialler {
       return;
     }
     if (url.get().isSocketFile()) {
-      connect(sockets.fileAddress(url.get()), url.get(), handler, listener);
+      connect(sockets.fileAddress(url.get()), url.get(), origin, handler, listener);
       return;
     }
     int round = Math.floorDiv(attempt, urls.size());
     var literal = NetUtil.createByteArrayFromIpAddressString(url.get().host());
     // The bytes lack the zone of a link-local address, which the lookup keeps.
     if (literal != null && !url.get().host().contains("%")) {
-      onResolved(url.get(), List.of(address(literal)), 0, round, handler, listener);
+      onResolved(url.get(), List.of(address(literal)), 0, round, origin, handler, listener);
     } else {
       var thread = Thread.ofPlatform().name("keelson-peer-lookup").daemon();
       try {
-        ThreadPool.start(thread.unstarted(() -> lookUp(url.get(), round, handler, listener)));
+        ThreadPool.start(
+            thread.unstarted(() -> lookUp(url.get(), round, origin, handler, listener)));
       } catch (RejectedExecutionException e) {
         listener.onFailed(unreachable(String.valueOf(e.getMessage())));
       }
     }
   }
 
-  private void lookUp(PeerUrl url, int round, FrameHandler handler, Listener listener) {
+  private void lookUp(
+      PeerUrl url, int round, Origin origin, FrameHandler handler, Listener listener) {
     long began = clock.nanoTime();
     var addresses = addressesOf(url.host());
     long millis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - began);
@@ -96,7 +99,7 @@ final class Dialler {
           .loop()
           .execute(
               TransportContext.loudly(
-                  () -> onResolved(url, addresses, millis, round, handler, listener)));
+                  () -> onResolved(url, addresses, millis, round, origin, handler, listener)));
     } catch (RejectedExecutionException e) {
       // The transport has stopped meanwhile, and needs no answer.
     }
@@ -115,6 +118,7 @@ final class Dialler {
       List<InetAddress> addresses,
       long millis,
       int round,
+      Origin origin,
       FrameHandler handler,
       Listener listener) {
     listener.onResolved(addresses, millis);
@@ -123,15 +127,15 @@ final class Dialler {
           new DisconnectReason(Cause.UNRESOLVED, "failed to resolve host " + url.host()));
     } else {
       var address = addresses.get(Math.floorMod(round, addresses.size()));
-      connect(new InetSocketAddress(address, url.port()), url, handler, listener);
+      connect(new InetSocketAddress(address, url.port()), url, origin, handler, listener);
     }
   }
 
   private void connect(
-      SocketAddress address, PeerUrl url, FrameHandler handler, Listener listener) {
+      SocketAddress address, PeerUrl url, Origin origin, FrameHandler handler, Listener listener) {
     var bootstrap =
         sockets.dialler(url, config.timing().connectTimeout(), handler, listener::onFailed);
-    config.origin().sourceFor(address).ifPresent(bootstrap::localAddress);
+    origin.sourceFor(address).ifPresent(bootstrap::localAddress);
     bootstrap
         .connect(address)
         .addListener(

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.MessageLite;
 import dev.keelson.api.command.Capabilities;
+import dev.keelson.api.peer.CallbackRequest;
 import dev.keelson.api.peer.FrameKind;
 import dev.keelson.api.peer.Hello;
 import dev.keelson.api.peer.Ping;
@@ -366,7 +367,7 @@ final class PeerLink implements FrameHandler {
       onPong(Frames.parse(body, Ping::parseFrom));
     } else if (kind == FrameKind.CALLBACK_REQUEST) {
       // The last attempt has found an address that works.
-      callbacks.open(peer, urls, attempts - 1);
+      callbacks.open(peer, urls, attempts - 1, Frames.parse(body, CallbackRequest::parseFrom));
     } else if (accepted == null) {
       return; // only a peer whose own hello is still accepted may send messages
     } else if (kind == FrameKind.PING) {

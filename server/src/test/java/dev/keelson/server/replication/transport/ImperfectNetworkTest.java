@@ -185,9 +185,17 @@ class ImperfectNetworkTest {
   }
 
   @Test
-  void processOnAnotherHostIsNotAskedToCallBack() throws IOException {
+  void hostWithSeveralAddressesCallsBackFromThatOfItsUrl() throws IOException {
     int port = cluster.reservePort();
     startWithBlockedTwo("127.0.0.2", port, port);
+
+    awaitBothLinks();
+  }
+
+  @Test
+  void callbackFromAnotherAddressIsNotUsed() throws IOException {
+    int port = cluster.reservePort();
+    startWithBlockedTwo("[::1]", port, port); // no connection to an IPv4 peer can come from there
 
     assertStaysUnconnected();
   }
