@@ -77,13 +77,15 @@ record CertificateRules(
     // Reverse DNS comes last, because many name servers drop its queries.
     return lookup.listedNames(address.get()).stream().anyMatch(isCertified)
         || callers.check(
-            String.join(",", names) + " and " + remote,
+            String.join(",", names) + " for " + remote,
             () ->
                 names.stream()
-                        .filter(name -> !name.isEmpty() && !name.startsWith("*"))
-                        .flatMap(name -> lookup.addressesOf(name).stream())
-                        .anyMatch(found -> Arrays.equals(found, address.get()))
-                    || lookup.namesOf(address.get()).anyMatch(isCertified));
+                    .filter(name -> !name.isEmpty() && !name.startsWith("*"))
+                    .flatMap(name -> lookup.addressesOf(name).stream())
+                    .anyMatch(found -> Arrays.equals(found, address.get())))
+        || callers.check(
+            remote + " for " + String.join(",", names),
+            () -> lookup.namesOf(address.get()).anyMatch(isCertified));
   }
 
   /** In this check only, etcd lets a wildcard stand for several labels. */

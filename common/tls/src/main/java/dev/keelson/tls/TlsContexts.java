@@ -282,6 +282,11 @@ public final class TlsContexts {
                 .findFirst());
   }
 
+  /** Returns whether the certificates are self-signed, so that nobody is authenticated. */
+  public boolean isSelfSigned() {
+    return settings.selfSigned().isPresent();
+  }
+
   /** Returns the certificate files in use and their expiry times. */
   public List<CertificateLife> certificates() {
     return made.lives();

@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -91,6 +93,48 @@ class PeerAddressTest {
         .checkCaller(ParsedCertificate.of(leaf.selfSigned()), "10.0.0.1");
 
     assertThat(reversed).isEmpty();
+  }
+
+  @Test
+  void newAddressRecordCountsWhileAReverseLookupHangs() throws Exception {
+    var addresses = new CopyOnWriteArrayList<byte[]>();
+    var reverse = new CompletableFuture<Stream<String>>();
+    var isReversing = new CompletableFuture<Thread>();
+    var lookup =
+        new HostLookup() {
+          @Override
+          public Stream<String> namesOf(byte[] address) {
+            isReversing.complete(Thread.currentThread());
+            return reverse.join();
+          }
+
+          @Override
+          public List<byte[]> addressesOf(String name) {
+            return addresses;
+          }
+        };
+    var leaf =
+        ParsedCertificate.of(
+            Draft.leaf("EC-256")
+                .with(Draft.NAMES, false, Draft.names("DNS:m1.store.test"))
+                .selfSigned());
+    var rules =
+        new CertificateRules(
+            List.of(), new TlsSettings.Allowed(List.of(), List.of(), false), lookup, patient());
+    var early =
+        new FutureTask<>(
+            () -> {
+              rules.checkCaller(leaf, "10.0.0.1");
+              return true;
+            });
+    new Thread(early, "early-caller").start();
+    isReversing.join();
+
+    addresses.add(new byte[] {10, 0, 0, 1});
+    rules.checkCaller(leaf, "10.0.0.1");
+
+    reverse.complete(Stream.empty());
+    assertThatThrownBy(early::get).hasMessageEndingWith("the connection comes from 10.0.0.1");
   }
 
   @Test

@@ -75,13 +75,18 @@ final class Peers {
         .orElse(-1);
   }
 
-  /** Whether a voter that has the committed entries is receiving a large frame from this member. */
+  /**
+   * Whether a quorum can sync, and a voter that has the committed entries is receiving a large
+   * frame from this member.
+   */
   boolean isAnyReceiving() {
-    return supporters().stream()
-        .anyMatch(
-            id ->
-                requireNonNull(reports.get(id)).pong().getReceiving()
-                    && !has(id, Condition.LOG_BEHIND));
+    var supporters = supporters();
+    return isQuorum(id -> id == self || supporters.contains(id))
+        && supporters.stream()
+            .anyMatch(
+                id ->
+                    requireNonNull(reports.get(id)).pong().getReceiving()
+                        && !has(id, Condition.LOG_BEHIND));
   }
 
   /** Whether a quorum without this member has reported such a pace within this time. */

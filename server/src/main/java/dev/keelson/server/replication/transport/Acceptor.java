@@ -88,8 +88,8 @@ final class Acceptor {
   }
 
   /** The peer's Raft connection has ended. */
-  void lost(long peer) {
-    links.apply(peer).ifPresent(PeerLink::onAcceptedClosed);
+  void lost(long peer, DisconnectReason reason) {
+    links.apply(peer).ifPresent(link -> link.onAcceptedClosed(reason));
   }
 
   /** The connection now has another handler. */

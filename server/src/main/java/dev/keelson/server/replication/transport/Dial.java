@@ -6,6 +6,7 @@ import dev.keelson.api.peer.Refusal;
 import dev.keelson.api.peer.Welcome;
 import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.replication.transport.DisconnectReason.Cause;
+import dev.keelson.tls.TlsContexts;
 import io.netty.buffer.ByteBuf;
 import java.net.InetAddress;
 import java.util.List;
@@ -84,15 +85,6 @@ final class Dial implements FrameHandler, Dialler.Listener {
   }
 
   void start(int attempt, Origin origin) {
-    var unused =
-        context.after(
-            CALLBACK_AFTER_MILLIS,
-            () -> {
-              isOverdue = true;
-              if (!isOver && !wasReached && directFailure == null) {
-                requestCallback();
-              }
-            });
     context.dialler().dial(urls, attempt, origin, this, this);
   }
 
@@ -138,6 +130,14 @@ final class Dial implements FrameHandler, Dialler.Listener {
     addresses = found;
     lookupMillis = millis;
     isConnecting = true;
+    var unused = context.after(CALLBACK_AFTER_MILLIS, this::onOverdue);
+  }
+
+  private void onOverdue() {
+    isOverdue = true;
+    if (!isOver && isConnecting) {
+      requestCallback();
+    }
   }
 
   @Override
@@ -148,6 +148,14 @@ final class Dial implements FrameHandler, Dialler.Listener {
 
   @Override
   public void onFailed(DisconnectReason reason) {
+    if (reason.cause() == Cause.NOT_SECURED && !isOver) {
+      finish(new Failed(reason, wasReached)); // a callback must not bypass the server's certificate
+    } else {
+      onDirectFailure(reason);
+    }
+  }
+
+  private void onDirectFailure(DisconnectReason reason) {
     if (isOver || directFailure != null) {
       return;
     }
@@ -182,7 +190,9 @@ final class Dial implements FrameHandler, Dialler.Listener {
    * on another host passes the handshake, and must not receive the peer's messages.
    */
   private boolean isAtPeerUrl(FrameConnection caller) {
-    return caller.comesFrom(addresses) && (caller.isEncrypted() || !PeerUrl.anySecure(urls));
+    boolean verifiesNobody = context.config().tls().filter(TlsContexts::isSelfSigned).isPresent();
+    boolean isSecure = verifiesNobody ? caller.isEncrypted() : caller.certificate().isPresent();
+    return caller.comesFrom(addresses) && (isSecure || !PeerUrl.anySecure(urls));
   }
 
   void onCallback(FrameConnection caller) {
@@ -241,7 +251,7 @@ final class Dial implements FrameHandler, Dialler.Listener {
     if (wasCallback) {
       onNoCallback();
     } else {
-      onFailed(reason);
+      onDirectFailure(reason);
     }
   }
 

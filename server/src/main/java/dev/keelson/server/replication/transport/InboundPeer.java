@@ -261,7 +261,7 @@ final class InboundPeer implements FrameHandler {
       repair.onClosed(reason);
     } else if (state instanceof State.Peer(var peer, var unused)) {
       context.accepted().remove(peer);
-      acceptor.lost(peer);
+      acceptor.lost(peer, reason);
     }
     acceptor.closed(this, connection, reason);
   }

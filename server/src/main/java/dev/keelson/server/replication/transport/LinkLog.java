@@ -66,7 +66,9 @@ final class LinkLog {
     }
     unanswered = result instanceof Dial.Connected connected && connected.isCallback() ? 1 : 0;
     problems.remove(DialProblem.UNRESOLVED);
-    if (unanswered == 0 && problems.remove(DialProblem.BLOCKED)) {
+    if (unanswered == 0
+        && problems.remove(DialProblem.BLOCKED)
+        && result instanceof Dial.Connected) {
       LOG.info("peer answers at its URL again member={} peer={} name={}", self, peer, name.get());
     }
     if (result instanceof Dial.Refused(var refusal)) {

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the Raft messages for one peer, in two lanes: control messages, and data. Each lane keeps
- * its order and has a connection of its own, except with a peer up to 0.3.0 (ADR 38). Belongs to
+ * Writes the Raft messages for one peer, in two lanes: control messages, and data. Data keeps its
+ * order. Each lane has a connection of its own, except with a peer up to 0.3.0 (ADR 38). Belongs to
  * the event loop, but for {@link #offer}, {@link #drainDirectly} and {@link #bytes}.
  */
 final class Outbox {

@@ -54,6 +54,9 @@ final class PeerLink implements FrameHandler {
   /** The connection that the same process has dialled. */
   private @Nullable FrameConnection accepted;
 
+  /** This member has accepted that process, and has not sent it away since. */
+  private boolean isAdmitted;
+
   /** The connection is a callback, and no direct attempt has succeeded since. */
   private boolean needsProbe;
 
@@ -238,7 +241,9 @@ final class PeerLink implements FrameHandler {
     hurry(Dial::isUnanswered);
   }
 
-  void onAcceptedClosed() {
+  void onAcceptedClosed(DisconnectReason reason) {
+    // The last messages of a peer that stops may arrive after the end of its other connection.
+    isAdmitted &= reason.cause() == Cause.CLOSED_BY_PEER;
     log.callerLeft();
     chooseConnections();
   }
@@ -256,6 +261,7 @@ final class PeerLink implements FrameHandler {
   private void chooseConnections() {
     if (state instanceof State.Ready(var connection)) {
       accepted = context.accepted().from(peer, process);
+      isAdmitted |= accepted != null;
       outbox.sendOver(forControl(connection), connection);
     }
   }
@@ -347,6 +353,10 @@ final class PeerLink implements FrameHandler {
     if (result instanceof Dial.Connected connected) {
       needsProbe = false;
       connected.connection().close(Cause.SHUT_DOWN, "");
+      if (connected.welcome().getProcess() != process
+          && state instanceof State.Ready(var callback)) {
+        callback.close(Cause.SUPERSEDED, "another process answers at the peer URL");
+      }
     }
   }
 
@@ -368,12 +378,12 @@ final class PeerLink implements FrameHandler {
     } else if (kind == FrameKind.CALLBACK_REQUEST) {
       // The last attempt has found an address that works.
       callbacks.open(peer, urls, attempts - 1, Frames.parse(body, CallbackRequest::parseFrom));
-    } else if (accepted == null) {
-      return; // only a peer whose own hello is still accepted may send messages
     } else if (kind == FrameKind.PING) {
-      accepted.send(
-          FrameKind.PONG, context.presence().pong(Frames.parse(body, Ping::parseFrom), accepted));
-    } else {
+      if (accepted != null) {
+        var ping = Frames.parse(body, Ping::parseFrom);
+        accepted.send(FrameKind.PONG, context.presence().pong(ping, accepted));
+      }
+    } else if (isAdmitted) {
       context.deliver(peer, counters, kind, body);
     }
   }
@@ -437,6 +447,7 @@ final class PeerLink implements FrameHandler {
   public void onClosed(FrameConnection connection, DisconnectReason reason) {
     ready = false;
     accepted = null;
+    isAdmitted = false;
     if (state instanceof State.Ready) {
       stopProbing();
       counters.disconnected();

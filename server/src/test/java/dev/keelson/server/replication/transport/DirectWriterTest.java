@@ -72,7 +72,12 @@ class DirectWriterTest {
       one = cluster.start(1, tls, atOne);
       two = cluster.start(2, tls, atTwo);
     }
-    await().until(() -> atOne.events.contains("connected 2"));
+    await()
+        .until(() -> atOne.events.contains("connected 2") && atTwo.events.contains("connected 1"));
+    // The handshakes have ended once both loops run their next task.
+    for (var transport : List.of(one, two)) {
+      CompletableFuture.runAsync(() -> {}, transport::onEventLoop).join();
+    }
   }
 
   private TlsContexts selfSigned(KeyKind key) throws Exception {
@@ -109,6 +114,20 @@ class DirectWriterTest {
 
     assertThat(queuedBytes()).isZero();
     await().untilAsserted(() -> assertThat(atTwo.messages).containsExactly(accepted));
+  }
+
+  @Test
+  void controlMessagesStayInOrderWhileDataArrivesOnTheirConnection() {
+    var sent = new ArrayList<Message>();
+    for (int round = 0; round < 2_000; round++) {
+      two.send(new Message.TimeoutNow(2, 1, round + 1));
+      two.flush();
+      sent.add(new Message.Heartbeat(1, 2, 5, 7, round));
+      send(sent.getLast());
+    }
+
+    await().until(() -> atTwo.messages.size() == 2_000 && atOne.messages.size() == 2_000);
+    assertThat(atTwo.messages).isEqualTo(sent);
   }
 
   @Test

@@ -173,7 +173,7 @@ class ImperfectNetworkTest {
     assertThat(delivered.join()).isEqualTo("delivered");
     assertThat(sink.completed).isEqualTo(snapshot.files());
     await().until(() -> problemsOfOne().contains(DialProblem.BLOCKED));
-    assertThat(log.containing("cannot be dialed member=1 peer=2")).hasSize(1);
+    await().until(() -> log.containing("cannot be dialed member=1 peer=2").size() == 1);
     assertThat(two.stats().getFirst().problems()).isEmpty();
 
     try (var _ =
@@ -181,6 +181,25 @@ class ImperfectNetworkTest {
             new ServerSocket(blocked, 50, InetAddress.getLoopbackAddress()), portOf(two))) {
       await().until(() -> problemsOfOne().isEmpty());
       assertThat(atOne.events).as("the callback stays").containsExactly("connected 2");
+    }
+  }
+
+  @Test
+  void processAtTheRecordedUrlReplacesOneThatCalledBack() throws IOException {
+    int port = cluster.reservePort();
+    startWithBlockedTwo("127.0.0.1", port, port);
+    awaitBothLinks();
+
+    try (var listener = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
+        var original = new RawPeer(listener.accept())) {
+      original.read();
+      var welcome =
+          Welcome.newBuilder()
+              .setProtocolVersion(Handshake.PROTOCOL_VERSION)
+              .setClusterId(TestCluster.CLUSTER);
+      original.send(FrameKind.WELCOME, welcome.setMember(2).setProcess(8).build());
+
+      await().until(() -> atOne.events.contains("disconnected 2"));
     }
   }
 
@@ -210,7 +229,7 @@ class ImperfectNetworkTest {
   private void assertStaysUnconnected() {
     await().until(() -> problemsOfOne().contains(DialProblem.BLOCKED));
     assertThat(atOne.events).isEmpty();
-    assertThat(log.containing("check its peer URL")).hasSize(1);
+    await().until(() -> log.containing("check its peer URL").size() == 1);
   }
 
   @Test

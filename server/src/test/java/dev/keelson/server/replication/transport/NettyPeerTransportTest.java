@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -45,7 +46,9 @@ class NettyPeerTransportTest {
   void messagesArriveUnchangedAndInOrderWithinTheirClass(long seed) throws IOException {
     var one = cluster.start(1, atOne);
     cluster.start(2, atTwo);
-    await().until(() -> atOne.events.contains("connected 2"));
+    await()
+        .until(() -> atOne.events.contains("connected 2") && atTwo.events.contains("connected 1"));
+    CompletableFuture.runAsync(() -> {}, one::onEventLoop).join(); // ends the second handshake
 
     var messages = new RandomMessages(new SeededRandom(seed), 1, 2);
     var sent = new ArrayList<Message>();

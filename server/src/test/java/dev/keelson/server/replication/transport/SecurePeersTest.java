@@ -135,6 +135,28 @@ class SecurePeersTest {
   }
 
   @Test
+  void callbackDoesNotReplaceAnInvalidServerCertificate() throws Exception {
+    contexts("caller", authority, "127.0.0.1");
+    var valid =
+        new CertificateFiles(directory.resolve("caller.crt"), directory.resolve("caller.key"));
+    var two =
+        cluster.start(
+            2, contexts("two", authority, "192.0.2.7", Optional.of(valid), List.of()), atTwo);
+    assertConnected(atTwo);
+
+    // The longest pause between two dials is 100 ms.
+    long first =
+        await().until(() -> two.reportOf(1), Optional::isPresent).orElseThrow().pong().getStamp();
+    await()
+        .until(
+            () ->
+                two.reportOf(1).orElseThrow().pong().getStamp() - first
+                    > Duration.ofSeconds(1).toNanos());
+
+    assertThat(atOne.events).isEmpty();
+  }
+
+  @Test
   void memberOfAnotherAuthorityIsRefusedAndBothSidesSayWhy() throws Exception {
     var other = CertificateAuthority.create("other", Instant.now(), YEAR);
     cluster.start(2, contexts("two", other, "127.0.0.1"), atTwo);
