@@ -286,18 +286,22 @@ public record Settings(
     boolean hasTenants = !faults.containsKey(Fault.Kind.EXCHANGE) && chance.happens(0.05);
     var tasks = Tasks.draw(chance);
     drawLowDisks(chance, all, faults);
-    // Without a draw of its own, which would change all later draws.
+    addDerivedFaults(faults);
+    return new Settings(
+        voters, sizes, speeds, faults, all.withTenants(hasTenants ? 2 : 0), tasks, horizonNanos);
+  }
+
+  /** I28 needs a fixed set of voters, and no other reason for NOSPACE. */
+  /** These have no draws of their own, which would change all later draws. */
+  private static void addDerivedFaults(Map<Fault.Kind, Double> faults) {
     if (faults.containsKey(Fault.Kind.GARBLE) || faults.containsKey(Fault.Kind.BRIDGE)) {
       faults.put(Fault.Kind.BAD_STORE, 0.15);
     }
     if (faults.containsKey(Fault.Kind.CLOG) && faults.containsKey(Fault.Kind.TRANSFER)) {
       faults.put(Fault.Kind.NARROW, 0.3);
     }
-    return new Settings(
-        voters, sizes, speeds, faults, all.withTenants(hasTenants ? 2 : 0), tasks, horizonNanos);
   }
 
-  /** I28 needs a fixed set of voters, and no other reason for NOSPACE. */
   private static void drawLowDisks(Chance chance, Load load, Map<Fault.Kind, Double> faults) {
     if (load.changeNanos() == 0
         && load.quotaBytes() == 0
