@@ -89,6 +89,12 @@ final class Peers {
                         && !has(id, Condition.LOG_BEHIND));
   }
 
+  /** Whether a large frame from the peer is arriving here. */
+  boolean isSending(long peer) {
+    var report = reports.get(peer);
+    return report != null && report.isSending();
+  }
+
   /** Whether a quorum without this member has reported such a pace within this time. */
   boolean quorumReports(long maxAgeMillis, Predicate<Pace> fits) {
     return !reports.isEmpty()

@@ -9,8 +9,13 @@ import java.util.Set;
  * What a member reports about itself in its response to a ping.
  *
  * @param ageMillis since the ping, because the response may have waited in a socket
+ * @param isSending whether a large frame from that member was arriving here at the same time
  */
-public record Report(Ping pong, long ageMillis) {
+public record Report(Ping pong, long ageMillis, boolean isSending) {
+  public Report(Ping pong, long ageMillis) {
+    this(pong, ageMillis, false);
+  }
+
   /** Encodes this member's own state, also for releases that do not read {@link Ping.Health}. */
   static Ping encode(Set<Condition> conditions, Ping.Pace pace, List<Long> supporters) {
     var summary = Ping.Condition.WELL;

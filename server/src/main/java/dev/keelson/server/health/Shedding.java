@@ -81,7 +81,8 @@ public record Shedding(Optional<String> reason, long millis, boolean keepsUp, bo
     boolean receivesNoEntries =
         status.appliedIndex() >= status.commitIndex()
             && progress.sinceBatch() > timeout
-            && progress.apply() > (isCutOff ? 0 : CUT_OFF * timeout);
+            && progress.apply() > (isCutOff ? 0 : CUT_OFF * timeout)
+            && (isCutOff || !peers.isSending(status.leaderId()));
     return (progress.leaderless() > wait || receivesNoEntries)
         && peers.isQuorum(id -> id != status.id() && !peers.paceOf(id).getLeaderless());
   }

@@ -35,7 +35,8 @@ class TransportFlagsTest {
   @Test
   void featureGateSetsTheSourceAddress() throws ConfigException {
     String urls =
-        "--initial-advertise-peer-urls=http://127.0.0.1:2380,http://m1.test:2380,http://192.0.2.7:2380";
+        "--initial-advertise-peer-urls=http://127.0.0.1:2380,http://m1.test:2380,"
+            + "http://192.0.2.7:2380";
     var gated = ServerConfig.of(urls, "--feature-gates=SetMemberLocalAddr=true");
 
     assertThat(PeerTransportSettings.of(gated).origin().source())

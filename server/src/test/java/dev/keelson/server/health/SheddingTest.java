@@ -134,6 +134,19 @@ class SheddingTest {
   }
 
   @Test
+  void isNotCutOffWhileALargeEntryArrivesOverANarrowLink() {
+    var ahead = LAGGING.toBuilder().setCommitIndex(commit + 1).build();
+    peersAre(ahead, ahead);
+    transport.peersAreSending = true;
+    ticks(40, () -> {});
+    assertThat(shedding().isCutOff()).isFalse();
+
+    transport.peersAreSending = false;
+    ticks(1, () -> {});
+    assertThat(shedding().isCutOff()).isTrue();
+  }
+
+  @Test
   void shedsIfOnlyItsPeersKnowOfNewCommits() {
     peersAre(WELL.toBuilder().setCommitIndex(commit + 1).build(), WELL);
 

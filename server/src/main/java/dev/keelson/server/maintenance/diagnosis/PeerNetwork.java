@@ -22,7 +22,7 @@ final class PeerNetwork {
                       member.name(),
                       "connects to %s, but connections in the other direction fail at %s"
                           .formatted(peers, urls),
-                      "Check the firewall in front of its peer port. If it has moved, run %s."
+                      "Check the firewall rules for its peer port, and for outgoing connections of those members. If it has moved, run %s."
                           .formatted(
                               cluster.command(
                                   ShellCommand.of("keelson member update", member.id())
@@ -48,8 +48,8 @@ final class PeerNetwork {
                       member.name(),
                       "has the peer URL %s, whose last DNS lookup took over a second on %s"
                           .formatted(urls, peers),
-                      "This delays each reconnection. Check the name servers and search domains of"
-                          + " those members."))
+                      "This delays each reconnection, which also measures it again. Check the name"
+                          + " servers and search domains of those members."))
           .ifPresent(found::add);
     }
     return found;

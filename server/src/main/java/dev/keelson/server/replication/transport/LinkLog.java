@@ -92,7 +92,11 @@ final class LinkLog {
           reason.detail());
     }
     // One failure may be a peer that is just stopping.
-    boolean counts = caller.isPresent() && !isUnresolved && (isProbe || !failed.wasReached());
+    boolean counts =
+        caller.isPresent()
+            && !isUnresolved
+            && reason.cause() != Cause.NOT_SECURED
+            && (isProbe || !failed.wasReached());
     unanswered = counts ? Math.min(unanswered + 1, 2) : 0;
     if (begins(DialProblem.BLOCKED, unanswered == 2)) {
       LOG.warn(
@@ -104,8 +108,9 @@ final class LinkLog {
           caller.orElseThrow(),
           reason.detail(),
           isProbe
-              ? "using the peer's connections; check the firewall in front of its peer port"
-              : "check its peer URL, and the firewall in front of its peer port");
+              ? "using the peer's connections; check the firewall rules from this member to its"
+                    + " peer port"
+              : "check its peer URL, and the firewall rules from this member to it");
     }
     if (reason.cause() == Cause.BAD_FRAME) {
       notUnderstood(reason.detail());

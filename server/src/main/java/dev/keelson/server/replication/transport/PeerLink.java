@@ -73,6 +73,7 @@ final class PeerLink implements FrameHandler {
   private final PeerClock peerClock = new PeerClock();
 
   private volatile @Nullable Ping lastPong;
+  private volatile boolean isSending;
 
   /** The newest version that the peer speaks, once it is connected. */
   private volatile int spoken = ClusterVersion.AWAY;
@@ -183,7 +184,8 @@ final class PeerLink implements FrameHandler {
   Optional<Report> report() {
     var pong = lastPong;
     return ready && pong != null
-        ? Optional.of(new Report(pong, (context.clock().nanoTime() - pong.getStamp()) / 1_000_000))
+        ? Optional.of(
+            new Report(pong, (context.clock().nanoTime() - pong.getStamp()) / 1_000_000, isSending))
         : Optional.empty();
   }
 
@@ -393,6 +395,7 @@ final class PeerLink implements FrameHandler {
     var last = lastPong;
     if (last == null || pong.getStamp() - last.getStamp() > 0) {
       counters.roundTrip(context.clock().nanoTime() - pong.getStamp());
+      isSending = accepted != null && accepted.isReceiving();
       lastPong = pong;
       peerClock.update(pong, context.clock().nanoTime());
     }

@@ -28,12 +28,14 @@ public final class RecordingTransport implements MemberTransport {
   public final Map<Long, Ping> reports = new HashMap<>();
 
   public long reportAgeMillis;
+  public volatile boolean peersAreSending;
   public Ping reported = Ping.getDefaultInstance();
   public boolean suspended;
 
   @Override
   public Optional<Report> reportOf(long peer) {
-    return Optional.ofNullable(reports.get(peer)).map(pong -> new Report(pong, reportAgeMillis));
+    return Optional.ofNullable(reports.get(peer))
+        .map(pong -> new Report(pong, reportAgeMillis, peersAreSending));
   }
 
   @Override
