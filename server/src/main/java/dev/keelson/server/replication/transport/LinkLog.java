@@ -109,7 +109,7 @@ final class LinkLog {
           reason.detail(),
           isProbe
               ? "using the peer's connections; check the firewall rules from this member to its"
-                    + " peer port"
+                  + " peer port"
               : "check its peer URL, and the firewall rules from this member to it");
     }
     if (reason.cause() == Cause.BAD_FRAME) {
