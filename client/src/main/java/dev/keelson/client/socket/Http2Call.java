@@ -31,6 +31,12 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
   /** Bytes to read before the window is enlarged again, so that it is worth a frame. */
   private static final int LEAST_GRANT_BYTES = 256 << 10;
 
+  /**
+   * The window grows by what the caller has read, up to this much. One window arrives in each round
+   * trip, and a caller that stops reading buffers it.
+   */
+  private static final int MAX_GROWTH_BYTES = 7 << 20;
+
   private final Loop loop;
   private final MemberChannel channel;
   private final MethodDescriptor<Q, R> method;
@@ -58,6 +64,7 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
   private final MessageFraming incoming;
   private int wanted;
   private int taken;
+  private int grown;
   private @Nullable Status answered;
 
   Http2Call(Loop loop, MemberChannel channel, MethodDescriptor<Q, R> method, CallOptions options) {
@@ -258,7 +265,9 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
     Http2Connection open = connection;
     // Enlarges the window while a message is incomplete, so that one of any size can arrive.
     if (open != null && !incoming.isFull() && taken >= LEAST_GRANT_BYTES && answered == null) {
-      open.grant(stream, taken);
+      int growth = Math.min(taken, MAX_GROWTH_BYTES - grown);
+      grown += growth;
+      open.grant(stream, taken + growth);
       taken = 0;
     }
     if (answered != null && !incoming.hasNext()) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An HTTP/2 connection with its calls. Confined to the loop. */
 final class Http2Connection {
-  /** The flow control window of one call, and of all together. */
+  /** The initial flow control window of one call, and the window of all together. */
   private static final int CALL_WINDOW_BYTES = 1 << 20;
 
   private static final int WINDOW_BYTES = 16 << 20;

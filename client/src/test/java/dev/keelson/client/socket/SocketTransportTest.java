@@ -8,10 +8,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.KVGrpc;
+import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.api.etcdserverpb.SnapshotRequest;
+import dev.keelson.api.etcdserverpb.SnapshotResponse;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.IndefiniteException;
@@ -19,7 +22,9 @@ import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.NotFoundException;
 import dev.keelson.client.ScriptedMember;
 import dev.keelson.client.UnavailableException;
+import io.grpc.ClientCall;
 import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -86,6 +91,43 @@ class SocketTransportTest {
         assertThat(client.kv().get("a").orElseThrow().value())
             .isEqualTo(Bytes.of(ByteString.copyFrom(value)));
       }
+    }
+  }
+
+  @Test
+  void windowGrowsWhileTheCallerReads() {
+    int read = 8;
+    var sentAhead = new CompletableFuture<Void>();
+    var mebibyte = SnapshotResponse.newBuilder().setBlob(ByteString.copyFrom(new byte[1 << 20]));
+    var endless =
+        new MaintenanceGrpc.MaintenanceImplBase() {
+          private int sent;
+
+          @Override
+          public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> answer) {
+            var stream = (ServerCallStreamObserver<SnapshotResponse>) answer;
+            stream.setOnReadyHandler(
+                () -> {
+                  while (stream.isReady()) {
+                    stream.onNext(mebibyte.build());
+                    if (++sent == read + 6) {
+                      sentAhead.complete(null);
+                    }
+                  }
+                });
+          }
+        };
+    try (var member = new ScriptedMember(endless);
+        var client = client(member.endpoint())) {
+      var call =
+          client
+              .raw()
+              .openLocally(MaintenanceGrpc.getSnapshotMethod(), new ClientCall.Listener<>() {});
+      call.sendMessage(SnapshotRequest.getDefaultInstance());
+      call.halfClose();
+      call.request(read);
+
+      assertThat(sentAhead).succeedsWithin(ofSeconds(60));
     }
   }
 
