@@ -32,6 +32,7 @@ shard() {
       ;;
     full) full_tier ;;
     extended-*)
+      [ "$1" != extended-members ] || ! has_package runsc || require runsc
       step "extended tier: ${1#*-}" java_tests extended 'any() | none()' "$(classes_of "$1" | as_test_list)"
       ;;
     console-extended) step 'console: all browser tests' common/console/check.sh test --all ;;

@@ -1,5 +1,6 @@
 package dev.keelson.cli;
 
+import dev.keelson.machine.work.ThreadPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -36,7 +37,7 @@ final class HeapTrim {
     var runtime = Runtime.getRuntime();
     if (runtime.maxMemory() <= MOST_HEAP_BYTES) {
       var trim = new HeapTrim(runtime::totalMemory, runtime::gc);
-      Thread.ofPlatform().daemon().name("keelson-heap").start(trim::run);
+      ThreadPool.startDaemon("keelson-heap", trim::run);
     }
   }
 

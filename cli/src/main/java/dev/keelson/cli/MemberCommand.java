@@ -5,6 +5,7 @@ import dev.keelson.cli.logging.LogSetup;
 import dev.keelson.cli.service.EtcdProcess;
 import dev.keelson.cli.service.Malloc;
 import dev.keelson.cli.service.ServiceManager;
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.Machine;
 import dev.keelson.server.MemberStop;
@@ -15,6 +16,7 @@ import dev.keelson.server.support.AddressCache;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -175,10 +177,11 @@ final class MemberCommand {
    * would hide it.
    */
   private static void leave(KeelsonServer server, Logger log) {
-    Thread.ofPlatform()
-        .daemon()
-        .name("keelson-shutdown-watch")
-        .start(() -> warnIfSlow(server, log));
+    try {
+      ThreadPool.startDaemon("keelson-shutdown-watch", () -> warnIfSlow(server, log));
+    } catch (RejectedExecutionException e) {
+      // The shutdown does not need the warning.
+    }
     server.close();
     try {
       int exitCode = server.awaitTermination().exitCode();
@@ -222,14 +225,12 @@ final class MemberCommand {
    * a long log must not outlive its supervisor.
    */
   private static void stopWithStdin() {
-    Thread.ofPlatform()
-        .daemon()
-        .name("keelson-stdin")
-        .start(
-            () -> {
-              waitForEndOfInput();
-              System.exit(ExitCode.OK);
-            });
+    ThreadPool.startDaemon(
+        "keelson-stdin",
+        () -> {
+          waitForEndOfInput();
+          System.exit(ExitCode.OK);
+        });
   }
 
   private static void waitForEndOfInput() {

@@ -2,6 +2,7 @@ package dev.keelson.cli.ctl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.keelson.api.net.TcpOptions;
 import dev.keelson.tls.TlsSockets;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -70,7 +71,7 @@ public record MemberPages(Settings settings) {
     var tls = settings.security().of(endpoint);
     var plain = connect(authority);
     try {
-      plain.setTcpNoDelay(true);
+      TcpOptions.preferNoDelay(plain);
       var socket = secured(plain, authority, tls);
       if (socket instanceof SSLSocket secure) {
         secure.startHandshake();

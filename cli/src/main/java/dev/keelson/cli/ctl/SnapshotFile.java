@@ -1,6 +1,7 @@
 package dev.keelson.cli.ctl;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.machine.work.ThreadPool;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +22,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * A snapshot that is being received. It has its name only once it is whole and on disk: its last 32
@@ -118,7 +120,15 @@ final class SnapshotFile implements Closeable {
     unsynced += bytes;
     if (unsynced >= SYNC_BYTES && syncing.isDone()) {
       unsynced = 0;
-      syncing = syncing.thenRunAsync(this::syncSoFar);
+      syncing = syncing.thenRunAsync(this::syncSoFar, SnapshotFile::inBackground);
+    }
+  }
+
+  private static void inBackground(Runnable sync) {
+    try {
+      ThreadPool.startDaemon("snapshot-sync", sync);
+    } catch (RejectedExecutionException e) { // no thread can start now
+      sync.run();
     }
   }
 
@@ -153,6 +163,8 @@ final class SnapshotFile implements Closeable {
     if (folder != null) {
       try (var directory = FileChannel.open(folder)) {
         directory.force(true);
+      } catch (IOException e) {
+        // Some network file systems refuse it. The file is synced, and etcdctl syncs nothing else.
       }
     }
   }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.keelson.api.net.Hosts;
 import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.admin.PeerMembers;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.support.AddressCache;
@@ -16,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -83,10 +84,7 @@ public final class PodCommand {
     try {
       var pod = new PodCommand(PodFlags.parse(args), command);
       var ready = pod.awaitStart();
-      Thread.ofPlatform()
-          .daemon()
-          .name("keelson-pod-settings")
-          .start(() -> pod.exitForRestore(ready.generation()));
+      ThreadPool.startDaemon("keelson-pod-settings", () -> pod.exitForRestore(ready.generation()));
       return member.applyAsInt(ready.flags());
     } catch (IOException | TlsException | InterruptedException e) {
       System.err.println(Escaped.message("keelson pod: " + e.getMessage()));
@@ -212,15 +210,12 @@ public final class PodCommand {
 
   /** Includes the ordinals beyond the current size, whose pods may still be running. */
   private List<PodState> askPods(PeerMembers peers, int statusPort) {
-    try (var threads =
-        Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("keelson-pod-ask").factory())) {
-      var responses =
-          IntStream.range(0, Pods.MAX_PODS)
-              .mapToObj(
-                  i -> CompletableFuture.supplyAsync(() -> ask(i, peers, statusPort), threads))
-              .toList();
-      return responses.stream().map(CompletableFuture::join).toList();
-    }
+    Executor threads = task -> ThreadPool.startDaemon("keelson-pod-ask", task);
+    var responses =
+        IntStream.range(0, Pods.MAX_PODS)
+            .mapToObj(i -> CompletableFuture.supplyAsync(() -> ask(i, peers, statusPort), threads))
+            .toList();
+    return responses.stream().map(CompletableFuture::join).toList();
   }
 
   private PodState ask(int ordinal, PeerMembers peers, int statusPort) {

@@ -2,6 +2,7 @@ package dev.keelson.cli.pod;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.keelson.machine.work.ThreadPool;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
@@ -44,7 +45,8 @@ final class StatusPort implements AutoCloseable {
     listener = new ServerSocket();
     listener.setReuseAddress(true);
     listener.bind(address);
-    thread = Thread.ofPlatform().daemon().name("keelson-pod-status").start(this::serve);
+    thread = Thread.ofPlatform().daemon().name("keelson-pod-status").unstarted(this::serve);
+    ThreadPool.start(thread);
   }
 
   void publish(PodState.Waiting state) {

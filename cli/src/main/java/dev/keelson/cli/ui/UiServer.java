@@ -3,6 +3,7 @@ package dev.keelson.cli.ui;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.net.TcpOptions;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.http.ConsoleFiles;
 import dev.keelson.server.api.http.ConsoleFiles.Response;
@@ -83,7 +84,7 @@ final class UiServer implements AutoCloseable {
   private void serve(Socket browser) {
     try (browser) {
       browser.setSoTimeout(READ_TIMEOUT_MILLIS);
-      browser.setTcpNoDelay(true);
+      TcpOptions.preferNoDelay(browser);
       var in = new BufferedInputStream(browser.getInputStream());
       Optional<Response> response;
       try {

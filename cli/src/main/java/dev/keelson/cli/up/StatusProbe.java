@@ -2,6 +2,7 @@ package dev.keelson.cli.up;
 
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.StatusRequest;
+import dev.keelson.api.net.TcpOptions;
 import dev.keelson.client.Transport.KeepAlive;
 import dev.keelson.client.socket.SocketTransport;
 import dev.keelson.tls.TlsSockets;
@@ -98,7 +99,7 @@ final class StatusProbe {
     var socket = new Socket();
     try {
       socket.setSoTimeout(timeoutMillis);
-      socket.setTcpNoDelay(true);
+      TcpOptions.preferNoDelay(socket);
       socket.connect(
           new InetSocketAddress(InetAddress.ofLiteral(ClusterPlan.HOST), port), timeoutMillis);
       return tls.isPresent() ? tls.get().over(socket, ClusterPlan.HOST, port) : socket;

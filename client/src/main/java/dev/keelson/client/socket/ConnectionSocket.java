@@ -1,5 +1,6 @@
 package dev.keelson.client.socket;
 
+import dev.keelson.api.net.TcpOptions;
 import dev.keelson.client.socket.SocketTransport.Target;
 import dev.keelson.tls.UnixSocket;
 import io.grpc.Status;
@@ -115,7 +116,7 @@ final class ConnectionSocket {
       var candidate = new Socket(Proxy.NO_PROXY);
       socket = candidate; // so that closing the connection also ends a stalled handshake
       try {
-        candidate.setTcpNoDelay(true);
+        TcpOptions.preferNoDelay(candidate);
         var where = new InetSocketAddress(address, target.port());
         candidate.connect(where, timeout);
         candidate.setSoTimeout(timeout);

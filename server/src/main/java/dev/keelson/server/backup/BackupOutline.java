@@ -46,8 +46,7 @@ public final class BackupOutline {
     long age = epochMillis.getAsLong() - known.map(BackupListing::getTimeMillis).orElse(0L);
     if (Math.abs(age) > REUSE_MILLIS && running.compareAndSet(false, true)) {
       try {
-        ThreadPool.start(
-            Thread.ofPlatform().daemon().name("keelson-backup-list").unstarted(this::refresh));
+        ThreadPool.startDaemon("keelson-backup-list", this::refresh);
       } catch (RejectedExecutionException e) {
         running.set(false); // the next call tries again
       }

@@ -241,8 +241,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     boolean allowed = hold.allows(compactRevision);
     boolean overdue = hold.isUnsaved() && health.isBlockedFor(BLOCKED_NANOS);
     if (allowed && (overdue || health.isStalled())) {
-      // Not on the caller's thread: closing the last view of a replaced store joins that thread.
-      var unused = CompletableFuture.runAsync(store::revoke);
+      store.revokeInBackground();
     }
     return allowed;
   }

@@ -1,11 +1,16 @@
 package dev.keelson.server.backup;
 
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.StoreContent;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
@@ -17,6 +22,13 @@ import java.util.function.Supplier;
 final class StoreAccess {
   private final Supplier<ReadView> views;
   private final List<ReadView> open = new ArrayList<>();
+  private final Executor revoker =
+      new ThreadPool(
+          0,
+          1,
+          Duration.ofSeconds(1),
+          new ArrayBlockingQueue<>(1),
+          Thread.ofPlatform().daemon().name("keelson-backup-release").factory());
   private boolean inLocation;
   private boolean revoked;
 
@@ -106,6 +118,15 @@ final class StoreAccess {
     if (inLocation && !revoked && !open.isEmpty()) {
       revoked = true;
       open.forEach(ReadView::close);
+    }
+  }
+
+  /** Not on the caller's thread: closing the last view of a replaced store joins that thread. */
+  void revokeInBackground() {
+    try {
+      revoker.execute(this::revoke);
+    } catch (RejectedExecutionException e) {
+      // A revocation is queued already, or no thread can start and the next call tries again.
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.keelson.server.bootstrap;
 
 import dev.keelson.machine.disk.Disk;
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.backup.BackupPlaces;
 import dev.keelson.server.config.BackupLocation;
 import java.time.Duration;
@@ -33,7 +34,7 @@ public final class BackupSearch {
               }
             });
     // Neither a socket nor a hung network file system is sure to react to an interrupt.
-    Thread.ofPlatform().name("keelson-backup-search").daemon().start(search);
+    ThreadPool.startDaemon("keelson-backup-search", search);
     try {
       return search.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {

@@ -1,6 +1,7 @@
 package dev.keelson.server.bootstrap;
 
 import dev.keelson.machine.disk.DataDirectoryLock;
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.StartException;
 import dev.keelson.server.bootstrap.StartupPlan.AwaitCaller;
 import dev.keelson.server.bootstrap.StartupPlan.Decision;
@@ -39,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -198,15 +200,15 @@ public final class StartupObserver {
 
   private Map<String, MemberTable> query(QueryPeers query) {
     var responses = new LinkedHashMap<String, MemberTable>();
-    query.urls().parallelStream()
-        .flatMap(
-            url ->
-                context
-                    .lookup()
-                    .ask(url, query.timeout())
-                    .map(table -> Map.entry(url, table))
-                    .stream())
-        .forEachOrdered(response -> responses.put(response.getKey(), response.getValue()));
+    var pending = new LinkedHashMap<String, CompletableFuture<Optional<MemberTable>>>();
+    for (String url : query.urls()) {
+      pending.put(
+          url,
+          CompletableFuture.supplyAsync(
+              () -> context.lookup().ask(url, query.timeout()),
+              task -> ThreadPool.startDaemon("keelson-start-query", task)));
+    }
+    pending.forEach((url, table) -> table.join().ifPresent(found -> responses.put(url, found)));
     return responses;
   }
 

@@ -30,6 +30,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.Timer;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.random.RandomGenerator;
 import java.util.stream.BaseStream;
 import java.util.stream.Stream;
@@ -90,6 +94,7 @@ class ArchitectureTest {
             purity(),
             determinism(),
             files(),
+            threads(),
             directions(),
             serverLayers(),
             handlers(),
@@ -261,6 +266,45 @@ class ArchitectureTest {
             .accessTargetWhere(calls(File.class, "(renameTo|delete|create|mkdir).*"))
             .as("a member changes files through the disk alone")
             .because("there a rename is atomic and durable, and the simulator can break it"));
+  }
+
+  private static List<ArchRule> threads() {
+    DescribedPredicate<JavaAccess<?>> lacksExecutor =
+        DescribedPredicate.describe(
+            "without an executor",
+            access -> !access.getTarget().getFullName().endsWith(".Executor)"));
+    DescribedPredicate<JavaAccess<?>> ofThreadPool =
+        DescribedPredicate.describe(
+            "of ThreadPool",
+            access -> access.getTargetOwner().isAssignableTo(BASE + "machine.work.ThreadPool"));
+    var starts =
+        calls(Thread.class, "start|startVirtualThread")
+            .or(calls(Thread.Builder.class, "start"))
+            .or(calls(Executors.class, "new.*"))
+            .or(calls(ThreadPoolExecutor.class, "<init>").and(not(ofThreadPool)))
+            .or(calls(ForkJoinPool.class, ".*"))
+            .or(calls(Timer.class, "<init>"))
+            .or(calls(CompletionStage.class, ".*Async|delayedExecutor").and(lacksExecutor))
+            .or(calls(BaseStream.class, "parallel"))
+            .or(calls(Collection.class, "parallelStream"))
+            .or(calls(Arrays.class, "parallel.*"));
+    return List.of(
+        noClasses()
+            .that(
+                resideInAnyPackage(
+                    BASE + "machine.work..",
+                    BASE + "machine.disk..",
+                    BASE + "storage..",
+                    BASE + "tls..",
+                    BASE + "server..",
+                    BASE + "cli",
+                    BASE + "cli.pod..",
+                    BASE + "cli.service.."))
+            .should()
+            // The TLS module does not know ThreadPool, so CallerLookups handles the error itself.
+            .accessTargetWhere(starts.and(not(from("ThreadPool"))).and(not(from("CallerLookups"))))
+            .as("a member starts threads only through ThreadPool")
+            .because("elsewhere, a lack of threads is an Error, or leaves a task queued"));
   }
 
   private static DescribedPredicate<JavaAccess<?>> calls(Class<?> owner, String methods) {

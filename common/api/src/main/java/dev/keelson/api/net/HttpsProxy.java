@@ -78,7 +78,7 @@ public final class HttpsProxy implements ProxyDetector {
     var proxy = (InetSocketAddress) route.getProxyAddress();
     var socket = new Socket(Proxy.NO_PROXY);
     try {
-      socket.setTcpNoDelay(true);
+      TcpOptions.preferNoDelay(socket);
       socket.connect(proxy, timeoutMillis);
       socket.setSoTimeout(timeoutMillis);
       socket.getOutputStream().write(request(route).getBytes(US_ASCII));

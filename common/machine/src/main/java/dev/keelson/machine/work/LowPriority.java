@@ -30,16 +30,20 @@ public final class LowPriority {
   /**
    * Of threads of this process, by their ids in /proc.
    *
-   * @throws IOException if the system lacks the program
+   * @throws IOException if the system lacks the program, or is at its limit of tasks
    */
   public static void of(List<String> threads) throws IOException {
     var command = new ArrayList<>(List.of("renice", "-n", String.valueOf(NICENESS), "-p"));
     command.addAll(threads);
-    var unused =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
+    try {
+      var unused =
+          new ProcessBuilder(command)
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .start();
+    } catch (OutOfMemoryError e) {
+      throw new IOException("failed to start the JDK's thread that waits for renice", e);
+    }
   }
 
   /** A round whose thread is such a one. */

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A pool that rejects a task if it has no thread and cannot start one, as at a task limit. The next
- * task tries again.
+ * task tries again. A member starts all its threads through this class.
  */
 public class ThreadPool extends ThreadPoolExecutor {
   public ThreadPool(
@@ -35,6 +35,11 @@ public class ThreadPool extends ThreadPoolExecutor {
     } catch (OutOfMemoryError e) {
       throw rejection(e);
     }
+  }
+
+  /** Starts a daemon thread, or throws {@link RejectedExecutionException}. */
+  public static void startDaemon(String name, Runnable task) {
+    start(Thread.ofPlatform().daemon().name(name).unstarted(task));
   }
 
   @Override

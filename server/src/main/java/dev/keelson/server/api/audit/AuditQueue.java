@@ -1,5 +1,6 @@
 package dev.keelson.server.api.audit;
 
+import dev.keelson.machine.work.ThreadPool;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -60,7 +61,7 @@ final class AuditQueue implements AutoCloseable {
             .daemon()
             .uncaughtExceptionHandler(bugs)
             .unstarted(this::run);
-    thread.start();
+    ThreadPool.start(thread);
   }
 
   /**

@@ -89,6 +89,8 @@ public record EventLoops(
 
   @Override
   public void close() {
-    group.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+    var unused = group.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+    // The group's own future needs another thread, which might not start.
+    group.forEach(loop -> loop.terminationFuture().awaitUninterruptibly());
   }
 }

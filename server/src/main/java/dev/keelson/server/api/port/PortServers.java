@@ -6,6 +6,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.group.ChannelGroup;
@@ -118,6 +119,10 @@ final class PortServers {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    if (!(listener.socket() instanceof UnixDomainSocketAddress)) {
+                      prefer(channel, ChannelOption.SO_KEEPALIVE);
+                      prefer(channel, ChannelOption.TCP_NODELAY);
+                    }
                     served.accept(channel, listener);
                     channels.add(channel);
                   }
@@ -128,10 +133,16 @@ final class PortServers {
     if (reusePort) {
       bootstrap.option(loops.reusePort(), true);
     }
-    return bootstrap
-        .channel(loops.channelType())
-        .childOption(ChannelOption.SO_KEEPALIVE, true)
-        .childOption(ChannelOption.TCP_NODELAY, true);
+    return bootstrap.channel(loops.channelType());
+  }
+
+  /** Netty would close a connection if a sandbox refuses one of the bootstrap's options. */
+  private static void prefer(Channel channel, ChannelOption<Boolean> option) {
+    try {
+      channel.config().setOption(option, true);
+    } catch (ChannelException e) {
+      // The connection works without the option.
+    }
   }
 
   /** In the order in which they were opened, with the ports that were taken. */

@@ -1,6 +1,7 @@
 package dev.keelson.server.backup.s3;
 
 import dev.keelson.machine.disk.UnlinkedFile;
+import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.backup.BackupPlace;
 import dev.keelson.server.backup.Scratch;
 import java.io.ByteArrayInputStream;
@@ -14,8 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +33,8 @@ final class ChangeCache implements AutoCloseable {
 
   private final Source source;
   private final ExecutorService threads =
-      Executors.newFixedThreadPool(
-          PARALLEL, Thread.ofPlatform().name("keelson-s3-fetch").daemon().factory());
+      ThreadPool.of(
+          PARALLEL, PARALLEL, Thread.ofPlatform().name("keelson-s3-fetch").daemon().factory());
   private final Map<String, Long> sizes = new HashMap<>();
   private final Map<String, Future<byte[]>> pending = new HashMap<>();
   private final Map<String, Extent> kept = new HashMap<>();
@@ -89,12 +91,19 @@ final class ChangeCache implements AutoCloseable {
   }
 
   private Future<byte[]> start(String name) {
-    return threads.submit(
-        () -> {
-          try (var in = source.open(name)) {
-            return in.readAllBytes();
-          }
-        });
+    var download =
+        new FutureTask<>(
+            () -> {
+              try (var in = source.open(name)) {
+                return in.readAllBytes();
+              }
+            });
+    try {
+      threads.execute(download);
+    } catch (RejectedExecutionException e) { // no thread can start now
+      download.run();
+    }
+    return download;
   }
 
   private byte[] take(String name) throws IOException {

@@ -7,6 +7,7 @@ import dev.keelson.server.replication.replica.MemberFailure;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +38,12 @@ public final class PeerQueryExecutor implements Executor, AutoCloseable {
     }
     tasks.add(task);
     if (worker == null) {
-      var created = workers.worker(WORKER);
-      created.start(new Rounds());
-      worker = created;
+      worker = workers.worker(WORKER);
+      try {
+        worker.start(new Rounds());
+      } catch (RejectedExecutionException e) {
+        failure.memberFailed(WORKER, e); // callers do not ask again while their task is pending
+      }
     } else {
       worker.wake();
     }

@@ -29,11 +29,10 @@ final class RecentVolume {
     if (!query.isDone()) {
       return Optional.empty();
     }
-    var thread = Thread.ofPlatform().name("keelson-overview-disk").daemon();
     try {
       query =
           CompletableFuture.supplyAsync(
-              this::read, task -> ThreadPool.start(thread.unstarted(task)));
+              this::read, task -> ThreadPool.startDaemon("keelson-overview-disk", task));
     } catch (RejectedExecutionException e) {
       return Optional.empty();
     }

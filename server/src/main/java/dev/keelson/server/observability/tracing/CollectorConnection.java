@@ -4,6 +4,7 @@ import dev.keelson.api.net.Hosts;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -32,17 +33,17 @@ import org.jspecify.annotations.Nullable;
 final class CollectorConnection implements GrpcSender {
   private static final byte[] NOTHING = {};
 
-  private final ManagedChannel channel;
+  private final String target;
   private final MethodDescriptor<byte[], byte[]> method;
   private final Duration timeout;
+  private volatile ManagedChannel channel;
+
+  /** A channel that could not start a thread fails all later calls with INTERNAL. */
+  private volatile boolean broken;
 
   private CollectorConnection(GrpcSenderConfig config) {
-    this.channel =
-        NettyChannelBuilder.forTarget(
-                Hosts.grpcTarget(Hosts.decodeZone(config.getEndpoint().getAuthority())))
-            .usePlaintext()
-            .directExecutor()
-            .build();
+    this.target = Hosts.grpcTarget(Hosts.decodeZone(config.getEndpoint().getAuthority()));
+    this.channel = connect(target);
     this.method =
         MethodDescriptor.<byte[], byte[]>newBuilder()
             .setType(MethodDescriptor.MethodType.UNARY)
@@ -51,6 +52,10 @@ final class CollectorConnection implements GrpcSender {
             .setResponseMarshaller(Encoded.INSTANCE)
             .build();
     this.timeout = config.getTimeout();
+  }
+
+  private static ManagedChannel connect(String target) {
+    return NettyChannelBuilder.forTarget(target).usePlaintext().directExecutor().build();
   }
 
   /** By which an exporter finds this kind of connection, and nothing else. */
@@ -74,9 +79,24 @@ final class CollectorConnection implements GrpcSender {
       onError.accept(e);
       return;
     }
+    if (broken) {
+      broken = false;
+      var former = channel;
+      channel = connect(target);
+      former.shutdownNow();
+    }
+    try {
+      call(bytes.toByteArray(), onResponse, onError);
+    } catch (OutOfMemoryError e) { // the thread for the deadline cannot start now
+      onError.accept(e);
+    }
+  }
+
+  private void call(
+      byte[] request, Consumer<GrpcResponse> onResponse, Consumer<Throwable> onError) {
     ClientCalls.asyncUnaryCall(
         channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(timeout)),
-        bytes.toByteArray(),
+        request,
         new StreamObserver<>() {
           private byte[] answer = NOTHING;
 
@@ -87,6 +107,7 @@ final class CollectorConnection implements GrpcSender {
 
           @Override
           public void onError(Throwable failure) {
+            broken = Status.fromThrowable(failure).getCode() == Status.Code.INTERNAL;
             onError.accept(failure);
           }
 

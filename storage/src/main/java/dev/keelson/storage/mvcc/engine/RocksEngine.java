@@ -82,6 +82,9 @@ public final class RocksEngine implements KvEngine {
       for (var family : Family.byNumber()) {
         resources.familyOptions(family).setDisableAutoCompactions(!compacting);
       }
+      if (RangeSync.isRefused(resources.directory().path())) {
+        resources.options().setBytesPerSync(0);
+      }
       // A database of an earlier version lacks the newer families, which are created here. Its own
       // are named in its manifest, so that a lost one is noticed.
       resources.options().setCreateIfMissing(false).setCreateMissingColumnFamilies(true);

@@ -12,12 +12,16 @@ import dev.keelson.api.etcdserverpb.SnapshotRequest;
 import dev.keelson.api.inspect.InspectGrpc;
 import dev.keelson.api.usage.UsageRequest;
 import dev.keelson.conformance.store.Store;
+import dev.keelson.machine.work.LowPriority;
+import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
-import dev.keelson.member.testing.Program;
+import dev.keelson.member.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -26,70 +30,92 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member on a host that refuses threads for a while, or system calls as gVisor does. */
+/** A member on a host that refuses threads for a while, or optional system calls. */
 @Tag("full")
 @Tag("safety")
 class HostLimitsTest {
-  private static final String LIBRARY =
-      """
-      #define _GNU_SOURCE
-      #include <dlfcn.h>
-      #include <errno.h>
-      #include <fcntl.h>
-      #include <stdlib.h>
-      #include <unistd.h>
+  @TempDir private static Path shared;
+  private static LimitedHost host;
 
-      int pthread_create(void *thread, void *attributes, void *start, void *argument) {
-        int (*real)(void *, void *, void *, void *) = dlsym(RTLD_NEXT, "pthread_create");
-        return access(getenv("NO_THREADS"), F_OK) ? real(thread, attributes, start, argument) : EAGAIN;
-      }
-
-      int sync_file_range(int file, off64_t offset, off64_t bytes, unsigned flags) {
-        errno = ENOSYS;
-        return -((flags & SYNC_FILE_RANGE_WAIT_BEFORE) && !(flags & SYNC_FILE_RANGE_WAIT_AFTER));
-      }
-      """;
-
-  @TempDir private static Path scratch;
+  @TempDir private Path scratch;
 
   @BeforeAll
   static void compile() throws IOException, InterruptedException {
-    Files.writeString(scratch.resolve("host.c"), LIBRARY);
-    var compiler = new ProcessBuilder("cc", "-w", "-shared", "-fPIC", "-o", "host.so", "host.c");
-    assertThat(compiler.directory(scratch.toFile()).start().waitFor()).isZero();
-  }
-
-  private static Program program(Path noThreads) {
-    return Programs.after(
-        "export LD_PRELOAD=%s NO_THREADS=%s".formatted(scratch.resolve("host.so"), noThreads));
+    host = new LimitedHost(shared);
   }
 
   @Test
   void largeFlushSucceedsUnderGvisorsSyncFileRange() {
+    Clusters.with(host.program("LIKE_GVISOR=1"), 1, cluster -> flush(cluster.member(0)));
+  }
+
+  @Test
+  void memberAndCommandWorkWithoutOptionalSystemCalls() {
     Clusters.with(
-        program(scratch.resolve("never")),
+        host.program("REFUSE_OPTIONAL_CALLS=1"),
         1,
         cluster -> {
-          var member = cluster.member(0);
-          try (var store = Store.connect(member.endpoint())) {
-            var value = new byte[1 << 20];
-            for (int key = 0; key < 8; key++) {
-              new Random(key).nextBytes(value);
-              store.put(
-                  PutRequest.newBuilder()
-                      .setKey(ByteString.copyFromUtf8("k" + key))
-                      .setValue(ByteString.copyFrom(value)));
-            }
-            var _ = store.maintenance().defragment(DefragmentRequest.getDefaultInstance());
-            assertThat(store.revision()).isEqualTo(9);
+          flush(cluster.member(0));
+          var save =
+              new ArrayList<>(host.program("REFUSE_OPTIONAL_CALLS=1 NO_DIRECTORY_SYNC=1").java());
+          save.addAll(List.of("--endpoints=" + cluster.member(0).endpoint(), "--dial-timeout=60s"));
+          save.addAll(List.of("snapshot", "save", scratch.resolve("snapshot").toString()));
+          try (var command = new TestProcess(save, Map.of(), scratch.resolve("output"))) {
+            command.start();
+            assertThat(command.awaitExit()).as(command.logTail()).isZero();
           }
         });
+  }
+
+  private static void flush(MemberProcess member) {
+    try (var store = Store.connect(member.endpoint())) {
+      var value = new byte[1 << 20];
+      for (int key = 0; key < 8; key++) {
+        new Random(key).nextBytes(value);
+        store.put(
+            PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k" + key))
+                .setValue(ByteString.copyFrom(value)));
+      }
+      var _ = store.maintenance().defragment(DefragmentRequest.getDefaultInstance());
+      assertThat(store.revision()).isEqualTo(9);
+    }
+  }
+
+  /** Lowers its priority while no thread can start. */
+  static final class LowerPriority {
+    private LowerPriority() {}
+
+    public static void main(String[] args) throws IOException {
+      Files.createFile(Path.of(args[0]));
+      LowPriority.ofThisThread();
+    }
+  }
+
+  @Test
+  void loweringAPriorityNeedsNoThread() {
+    String noThreads = scratch.resolve("no-threads").toString();
+    var command =
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:+UseSerialGC",
+            "-cp",
+            System.getProperty("java.class.path"),
+            LowerPriority.class.getName(),
+            noThreads);
+    var variables = Map.of("LD_PRELOAD", host.library().toString(), "NO_THREADS", noThreads);
+    try (var process = new TestProcess(command, variables, scratch.resolve("output"))) {
+      process.start();
+      assertThat(process.awaitExit()).as(process.logTail()).isZero();
+    }
   }
 
   @Test
   void callsFailWhileNoThreadCanStartAndSucceedAfterwards() throws IOException {
     Path noThreads = scratch.resolve("no-threads");
-    try (var cluster = ProcessCluster.start(program(noThreads), 1, List.of("--bcrypt-cost=4"))) {
+    try (var cluster =
+        ProcessCluster.start(
+            host.program("NO_THREADS=" + noThreads), 1, List.of("--bcrypt-cost=4"))) {
       var member = cluster.member(0);
       try (var store = Store.connect(member.endpoint())) {
         var key = ByteString.copyFromUtf8("key");
