@@ -64,7 +64,7 @@ class ArchitecturePageTest {
 
   private static SortedSet<String> threads() throws IOException {
     var threads = new TreeSet<String>();
-    List<Path> files = sources("common/machine", "server", "storage");
+    List<Path> files = sources("common/machine", "common/tls", "server", "storage");
     sources("cli").stream()
         .filter(file -> MEMBER_PROCESS.contains(file.getFileName().toString()))
         .forEach(files::add);
