@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The source tree that is checked. */
+/** The source tree that is checked, which the property {@code keelson.root} names. */
 final class Repository {
   static final Path ROOT = Path.of(System.getProperty("keelson.root"));
 
