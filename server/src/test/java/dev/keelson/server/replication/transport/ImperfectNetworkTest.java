@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 /** Full links, blocked ports and failing name servers. */
 @Tag("full")
 @Tag("safety")
+@SuppressWarnings("NullAway.Init") // each test starts the members that it needs
 class ImperfectNetworkTest {
   private static final Message HEARTBEAT = new Message.Heartbeat(1, 2, 3, 4, 5);
   private static final Message RESPONSE = new Message.HeartbeatResponse(2, 1, 3, 5, false);
