@@ -48,9 +48,9 @@ public class ThreadPool extends ThreadPoolExecutor {
       super.execute(task);
     } catch (OutOfMemoryError e) {
       // A pool without core threads queues the task first, and another caller may start its thread.
-      if (getCorePoolSize() == 0 && getQueue().remainingCapacity() > 0
+      if ((getCorePoolSize() == 0 && getQueue().remainingCapacity() > 0)
           ? remove(task)
-          : getPoolSize() == 0 || !getQueue().offer(task)) {
+          : (getPoolSize() == 0 || !getQueue().offer(task))) {
         throw rejection(e);
       }
     }

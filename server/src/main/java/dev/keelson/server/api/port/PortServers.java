@@ -1,12 +1,12 @@
 package dev.keelson.server.api.port;
 
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.replication.transport.SocketOptions;
 import dev.keelson.server.support.SocketFiles;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.group.ChannelGroup;
@@ -119,10 +119,7 @@ final class PortServers {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    if (!(listener.socket() instanceof UnixDomainSocketAddress)) {
-                      prefer(channel, ChannelOption.SO_KEEPALIVE);
-                      prefer(channel, ChannelOption.TCP_NODELAY);
-                    }
+                    SocketOptions.prefer(channel);
                     served.accept(channel, listener);
                     channels.add(channel);
                   }
@@ -134,15 +131,6 @@ final class PortServers {
       bootstrap.option(loops.reusePort(), true);
     }
     return bootstrap.channel(loops.channelType());
-  }
-
-  /** Netty would close a connection if a sandbox refuses one of the bootstrap's options. */
-  private static void prefer(Channel channel, ChannelOption<Boolean> option) {
-    try {
-      channel.config().setOption(option, true);
-    } catch (ChannelException e) {
-      // The connection works without the option.
-    }
   }
 
   /** In the order in which they were opened, with the ports that were taken. */

@@ -126,10 +126,7 @@ final class Sockets implements AutoCloseable {
     if (url.isSocketFile()) {
       bootstrap.channel(epoll ? EpollDomainSocketChannel.class : NioDomainSocketChannel.class);
     } else {
-      bootstrap
-          .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
-          .option(ChannelOption.TCP_NODELAY, true)
-          .option(ChannelOption.SO_KEEPALIVE, true);
+      bootstrap.channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class);
     }
     return bootstrap
         .group(loop)
@@ -168,9 +165,7 @@ final class Sockets implements AutoCloseable {
     }
     return bootstrap
         .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
-        .option(ChannelOption.SO_REUSEADDR, true)
-        .childOption(ChannelOption.TCP_NODELAY, true)
-        .childOption(ChannelOption.SO_KEEPALIVE, true);
+        .option(ChannelOption.SO_REUSEADDR, true);
   }
 
   /** The address of a Unix socket, as this transport's channels take it. */
@@ -214,6 +209,7 @@ final class Sockets implements AutoCloseable {
       @Override
       protected void initChannel(Channel channel) {
         connections.add(channel);
+        SocketOptions.prefer(channel);
         secure.accept(channel);
         channel
             .pipeline()

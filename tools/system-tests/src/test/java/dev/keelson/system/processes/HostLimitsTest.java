@@ -53,7 +53,7 @@ class HostLimitsTest {
   void memberAndCommandWorkWithoutOptionalSystemCalls() {
     Clusters.with(
         host.program("REFUSE_OPTIONAL_CALLS=1"),
-        1,
+        2,
         cluster -> {
           flush(cluster.member(0));
           var save =
