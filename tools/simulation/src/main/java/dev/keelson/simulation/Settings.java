@@ -291,7 +291,6 @@ public record Settings(
         voters, sizes, speeds, faults, all.withTenants(hasTenants ? 2 : 0), tasks, horizonNanos);
   }
 
-  /** I28 needs a fixed set of voters, and no other reason for NOSPACE. */
   /** These have no draws of their own, which would change all later draws. */
   private static void addDerivedFaults(Map<Fault.Kind, Double> faults) {
     if (faults.containsKey(Fault.Kind.GARBLE) || faults.containsKey(Fault.Kind.BRIDGE)) {
@@ -302,6 +301,7 @@ public record Settings(
     }
   }
 
+  /** I28 needs a fixed set of voters, and no other reason for NOSPACE. */
   private static void drawLowDisks(Chance chance, Load load, Map<Fault.Kind, Double> faults) {
     if (load.changeNanos() == 0
         && load.quotaBytes() == 0

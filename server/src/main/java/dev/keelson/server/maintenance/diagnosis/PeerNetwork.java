@@ -1,7 +1,6 @@
 package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
-import dev.keelson.server.support.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,11 +21,8 @@ final class PeerNetwork {
                       member.name(),
                       "connects to %s, but connections in the other direction fail at %s"
                           .formatted(peers, urls),
-                      "Check the firewall rules for its peer port, and for outgoing connections of those members. If it has moved, run %s."
-                          .formatted(
-                              cluster.command(
-                                  ShellCommand.of("keelson member update", member.id())
-                                      .with("--peer-urls=URL")))))
+                      "Check the firewall rules for its peer port, and for outgoing connections of"
+                          + " those members. If it has moved, update its peer URL."))
           .ifPresent(found::add);
       // The name of a stopped pod or container often does not resolve, which is no further fault.
       diallers(cluster, member, "unresolved")

@@ -87,7 +87,9 @@ public final class PasswordWorker implements AutoCloseable {
   private <T> Place join(Object question, Function<Passwords, T> work, Consumer<T> answered) {
     var waiter = new Waiter<>(answered);
     Job<T> job;
+    boolean wasStarted;
     synchronized (jobs) {
+      wasStarted = started;
       if (!started) {
         worker.start(new Rounds()); // if that fails, so does this call, and the next tries again
         started = true;
@@ -97,7 +99,9 @@ public final class PasswordWorker implements AutoCloseable {
       job = known;
       job.waiting.add(waiter);
     }
-    worker.wake();
+    if (wasStarted) {
+      worker.wake();
+    }
     return () -> leave(job, waiter);
   }
 
