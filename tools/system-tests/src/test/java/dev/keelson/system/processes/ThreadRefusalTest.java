@@ -16,6 +16,7 @@ import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
@@ -47,7 +48,9 @@ class ThreadRefusalTest {
     do {
       assertThat(++thread).isLessThan(MAX_THREADS);
       var program = host.program("REFUSED_THREAD=%d REFUSAL=%s".formatted(thread, refusal));
-      try (var collector = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
+      try (var collector =
+              ServerSocketChannel.open()
+                  .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
           var cluster = ProcessCluster.prepare(program, 1, flags(thread, collector))) {
         collector.configureBlocking(false);
         var member = cluster.member(0);
