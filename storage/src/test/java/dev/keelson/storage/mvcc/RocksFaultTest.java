@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +81,15 @@ class RocksFaultTest {
     assertThat(disturbed).isGreaterThan(homes.size() * 3 / 4);
   }
 
+  @Test
+  void failedHardLinkIsReplacedByACopy() throws Exception {
+    var life = Life.in(process.live(List.of("fault-L-1-28-once"))).getFirst();
+
+    assertThat(life.onlyLostALink()).as("%s", life).isTrue();
+    checkThatItHeard(life);
+    checkWhatIsLeft(life);
+  }
+
   private int count(String kinds) {
     return (int) journal.steps().stream().filter(step -> kinds.indexOf(letter(step)) >= 0).count();
   }
@@ -102,7 +112,7 @@ class RocksFaultTest {
   private static void checkThatItHeard(Life life) {
     int closes = life.said().indexOf(RocksLife.CLOSES);
     boolean stopped = life.said().getLast().startsWith(RocksLife.STOPPED);
-    if (life.failure() < 0) {
+    if (life.failure() < 0 || life.onlyLostALink()) {
       assertThat(stopped).as("%s", life).isFalse();
     } else if (closes < 0 || life.failure() < closes) {
       assertThat(stopped).as("%s", life).isTrue();
@@ -145,6 +155,11 @@ class RocksFaultTest {
         lives.getLast().said.add(line);
       }
       return lives;
+    }
+
+    /** A copy takes the place of a hard link that fails. */
+    boolean onlyLostALink() {
+      return home.toString().endsWith("-once") && said.get(failure()).startsWith(FAILED + "L ");
     }
 
     /** The line of the failure; -1 if nothing failed. */

@@ -112,7 +112,10 @@ public final class PosixDisk implements Disk {
           || StoredFiles.exists(added)) {
         throw e;
       }
-      Files.copy(existing, added);
+      // A link would share the synced content of the original.
+      try (var copy = FileChannel.open(Files.copy(existing, added))) {
+        copy.force(true);
+      }
     }
   }
 
