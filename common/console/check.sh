@@ -55,7 +55,7 @@ case $* in
     node_modules/.bin/tsc
     ;;
   fix) node_modules/.bin/biome check --write ;;
-  test) run_tests bytes writes console incident ;;
-  'test --all') EXTENDED=true run_tests bytes writes console incident screenshots ;;
+  test) run_tests bytes writes changes console incident ;;
+  'test --all') EXTENDED=true run_tests bytes writes changes console incident screenshots ;;
   *) fail "unknown arguments '$*'; usage: check.sh [fix | test [--all]]" 2 ;;
 esac

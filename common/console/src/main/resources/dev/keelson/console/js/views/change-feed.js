@@ -14,6 +14,15 @@ import { changes } from '../core/inspect.js';
 // A quiet prefix in a busy store needs many calls. The next load continues where this one stopped.
 const CALLS_PER_LOAD = 10;
 
+const DEFAULT_KEYS = 10;
+
+/** A response may end within a revision. @param {Api.RevisionChanges} row @param {Api.RevisionChanges} rest @param {number} maxKeys */
+function continueRow(row, rest, maxKeys) {
+  row.keys = [...(row.keys ?? []), ...(rest.keys ?? [])].slice(0, maxKeys);
+  row.puts = String(big(row.puts) + big(rest.puts));
+  row.deletes = String(big(row.deletes) + big(rest.deletes));
+}
+
 /** @param {Record<string, any>} request @param {number} wanted @param {AbortSignal} signal @returns {Promise<Feed>} */
 export async function readChanges(request, wanted, signal) {
   /** @type {Api.RevisionChanges[]} */
@@ -28,7 +37,7 @@ export async function readChanges(request, wanted, signal) {
     for (const row of page.revisions ?? []) {
       const last = rows.at(-1);
       if (last?.revision !== row.revision) rows.push(row);
-      else Object.assign(last, { puts: String(big(last.puts) + big(row.puts)), deletes: String(big(last.deletes) + big(row.deletes)) });
+      else continueRow(last, row, request.keys_per_revision ?? DEFAULT_KEYS);
     }
     cursor = page.cursor;
     const withinRevision = page.next_revision === rows.at(-1)?.revision;
