@@ -150,14 +150,16 @@ class LaggingFollowerTest {
                       .toList());
             }
           }
-          double before = bytesToPeers(leader);
+          // A busy machine can change the leader at any time.
+          var others = cluster.members().stream().filter(one -> !one.equals(late)).toList();
+          double before = others.stream().mapToDouble(LaggingFollowerTest::bytesToPeers).sum();
 
           late.start();
           late.awaitServing();
           StoreCheck.hashesAgree(cluster);
 
           assertThat(late.logText()).doesNotContainPattern(installed());
-          assertThat(bytesToPeers(leader) - before)
+          assertThat(others.stream().mapToDouble(LaggingFollowerTest::bytesToPeers).sum() - before)
               .isBetween(1.0 * count * valueBytes, 1.5 * count * valueBytes);
         });
   }
@@ -167,10 +169,10 @@ class LaggingFollowerTest {
   }
 
   /** Sent to both other members, one of which is up to date. */
-  private static double bytesToPeers(MemberProcess leader) {
+  private static double bytesToPeers(MemberProcess member) {
     try (var client = HttpClient.newHttpClient()) {
       var request =
-          HttpRequest.newBuilder(URI.create("http://" + leader.endpoint() + "/metrics"))
+          HttpRequest.newBuilder(URI.create("http://" + member.endpoint() + "/metrics"))
               .version(HttpClient.Version.HTTP_1_1)
               .build();
       var metrics = client.send(request, BodyHandlers.ofString()).body();
