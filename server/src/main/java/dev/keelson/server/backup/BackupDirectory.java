@@ -148,7 +148,7 @@ public final class BackupDirectory implements BackupPlace {
   private void requireRoom(long bytes) throws IOException {
     long free = disk.usableBytes(directory);
     if (free < bytes) {
-      throw new IOException(
+      throw new FullException(
           NO_SPACE + "the backup needs %d bytes, but %d are free".formatted(bytes, free));
     }
   }
@@ -244,14 +244,14 @@ public final class BackupDirectory implements BackupPlace {
     }
   }
 
-  /** Names a full disk as the cause, because the C library may have translated its own message. */
   private IOException withLackOfSpace(IOException failure) {
     try {
       return failure instanceof AccessDeniedException
-              || String.valueOf(failure.getMessage()).startsWith(NO_SPACE)
-              || disk.usableBytes(directory) >= FULL_BYTES
+              || failure instanceof FullException
+              || !(StoredFiles.namesLackOfSpace(failure)
+                  || disk.usableBytes(directory) < FULL_BYTES)
           ? failure
-          : new IOException(NO_SPACE + failure.getMessage(), failure);
+          : new FullException(NO_SPACE + failure.getMessage());
     } catch (IOException e) {
       return failure;
     }

@@ -26,6 +26,15 @@ public interface BackupPlace extends AutoCloseable {
    */
   record Pace(long lookSeconds, long changesSeconds) {}
 
+  /** A write has failed for lack of disk space or quota, so deleting files may help. */
+  final class FullException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    public FullException(String message) {
+      super(message);
+    }
+  }
+
   Pace pace();
 
   /** The files whose names begin so, in any order; none if the place is not there yet. */

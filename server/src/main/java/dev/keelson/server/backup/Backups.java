@@ -22,7 +22,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,10 +49,6 @@ public final class Backups extends ReportingRound implements AutoCloseable {
 
   /** A member that wrote this recently saves at its stop, even if it has a leader by then. */
   private static final long RECENT_NANOS = 30 * SECOND_NANOS;
-
-  /** How file systems and S3 servers report a location that is full. */
-  private static final Pattern FULL =
-      Pattern.compile("(?i)disk space|no space left|quota.?exceeded|Status Code: 507");
 
   /** Listings in each interval of changes, while a follower's compaction waits for the leader. */
   private static final int LOOKS_WHILE_WAITING = 10;
@@ -289,7 +284,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   private boolean makeRoom(Throwable failure) {
     try {
       // These passes can be a second apart, so their read errors do not add up.
-      return FULL.matcher(failure.toString()).find()
+      return failure instanceof BackupPlace.FullException
           && new Retention(place, rule, ours, new HashMap<>(), health::progress)
               .makeRoom(source.epochSeconds().getAsLong(), check);
     } catch (IOException | RuntimeException | LinkageError e) {

@@ -34,10 +34,9 @@ final class StoreFetcher {
     this.directory = directory;
   }
 
-  /** A file system without a size limit reports no free space. */
   static Optional<String> lackOfSpace(long storeBytes, long freeBytes) {
     long needed = storeBytes + SPARE_BYTES;
-    return freeBytes == 0 || freeBytes >= needed
+    return freeBytes >= needed
         ? Optional.empty()
         : Optional.of(
             "a repair requires %d MiB of free disk space".formatted(Math.ceilDiv(needed, 1 << 20)));

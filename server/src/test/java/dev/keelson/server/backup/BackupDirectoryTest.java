@@ -40,7 +40,6 @@ class BackupDirectoryTest {
     assertThat(archived).hasBinaryContent(content);
   }
 
-  /** Retention looks for these words, and the C library's own depend on the language. */
   @Test
   void writeToAFullDiskNamesTheLackOfSpace() throws IOException {
     var disk = new SimulatedDisk(1);
@@ -48,6 +47,7 @@ class BackupDirectoryTest {
 
     try (var place = new BackupDirectory(disk, directory)) {
       assertThatThrownBy(() -> place.append("changes", new byte[100]))
+          .isInstanceOf(BackupPlace.FullException.class)
           .hasMessageStartingWith("not enough disk space");
     }
   }

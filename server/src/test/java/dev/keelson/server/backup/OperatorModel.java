@@ -472,7 +472,7 @@ public final class OperatorModel implements OperatedCluster.Site {
 
   private void requireRoom() throws IOException {
     if (isFull) {
-      throw new IOException("No space left on device");
+      throw new BackupPlace.FullException("No space left on device");
     }
   }
 

@@ -177,7 +177,7 @@ class RetentionTest {
         method -> {
           if (List.of("save", "append").contains(method)
               && member.files("keelson-").size() >= backups) {
-            throw new IOException("No space left on device");
+            throw new BackupPlace.FullException("No space left on device");
           }
         };
   }

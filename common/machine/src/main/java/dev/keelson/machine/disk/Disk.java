@@ -48,7 +48,7 @@ public interface Disk {
 
   void syncDirectory(Path directory) throws IOException;
 
-  /** Bytes this process may still write on the disk that holds the path. */
+  /** Bytes this process may still write on the path's disk; the maximum if it reports no size. */
   long usableBytes(Path path) throws IOException;
 
   /**

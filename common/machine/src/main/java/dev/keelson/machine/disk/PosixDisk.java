@@ -172,8 +172,7 @@ public final class PosixDisk implements Disk {
       }
       existing = parent;
     }
-    // Not by a FileStore, which is looked up among the mounts: a chroot may show none for it.
-    return existing.toFile().getUsableSpace();
+    return StoredFiles.usableBytes(existing);
   }
 
   @Override

@@ -23,11 +23,13 @@ import org.jspecify.annotations.Nullable;
  * rely on exception types and on probes.
  */
 public final class StoredFiles {
+  private static final Pattern NO_SPACE = Pattern.compile("No space left|[Qq]uota exceeded");
+
   /** These may have passed before a probe. A translated text then counts as a read error. */
   private static final Pattern NOT_THE_DISK =
       Pattern.compile(
-          "Too many open files|Cannot allocate memory|No space left|[Qq]uota exceeded"
-              + "|Permission denied|Operation not permitted");
+          "Too many open files|Cannot allocate memory|Permission denied|Operation not permitted|"
+              + NO_SPACE);
 
   /** The failed operation has closed its other files by the time of the probe. */
   private static final int PROBED_DESCRIPTORS = 16;
@@ -76,6 +78,21 @@ public final class StoredFiles {
   /** Whether a call has failed with this message for lack of descriptors, memory or rights. */
   public static boolean lacksResources(@Nullable String message) {
     return NOT_THE_DISK.matcher(String.valueOf(message)).find() || !canOpen(PROBED_DESCRIPTORS);
+  }
+
+  /** Supplements a probe of the free space, which does not show the quota of a user. */
+  public static boolean namesLackOfSpace(IOException failure) {
+    return NO_SPACE.matcher(String.valueOf(failure.getMessage())).find();
+  }
+
+  /** By statfs: a FileStore is looked up among the mounts, and a chroot may show none for it. */
+  public static long usableBytes(Path existing) {
+    return usableBytes(existing.toFile().getTotalSpace(), existing.toFile().getUsableSpace());
+  }
+
+  /** A file system that does not report its size is assumed to have enough space. */
+  public static long usableBytes(long totalBytes, long reportedBytes) {
+    return totalBytes == 0 ? Long.MAX_VALUE : reportedBytes;
   }
 
   @SuppressWarnings("try") // the descriptor is only held open

@@ -2,6 +2,7 @@ package dev.keelson.machine.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.keelson.machine.disk.Disk.DirectoryLockedException;
 import dev.keelson.machine.disk.Disk.Mode;
@@ -102,6 +103,13 @@ class PosixDiskTest {
   @Test
   void usableBytesAreKnownForAPathThatDoesNotExistYet() throws IOException {
     assertThat(disk.usableBytes(directory.resolve("not/yet"))).isPositive();
+  }
+
+  @Test
+  void fileSystemWithoutASizeIsNotFull() throws IOException {
+    assumeTrue(Files.isDirectory(Path.of("/proc/self")));
+
+    assertThat(disk.usableBytes(Path.of("/proc/self"))).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test

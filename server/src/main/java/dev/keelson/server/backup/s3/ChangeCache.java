@@ -1,5 +1,6 @@
 package dev.keelson.server.backup.s3;
 
+import dev.keelson.machine.disk.StoredFiles;
 import dev.keelson.machine.disk.UnlinkedFile;
 import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.backup.BackupPlace;
@@ -125,7 +126,7 @@ final class ChangeCache implements AutoCloseable {
   private void keep(String name, byte[] content) {
     try {
       if (file == null && limit > 0) {
-        limit = Math.min(limit, Scratch.path().toFile().getUsableSpace() / 4);
+        limit = Math.min(limit, StoredFiles.usableBytes(Scratch.path()) / 4);
         file = UnlinkedFile.create(Scratch.path(), "keelson-changes");
       }
       if (file != null && file.size() + content.length <= limit) {

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
@@ -35,6 +36,14 @@ public final class S3Bucket implements BackupPlace {
 
   /** Each look and each object is a request that is paid for. */
   private static final Pace PACE = new Pace(60, 10);
+
+  /**
+   * S3 has no code for this. Ceph sends QuotaExceeded, and MinIO XMinioAdminBucketQuotaExceeded.
+   */
+  private static final Pattern FULL =
+      Pattern.compile("(?i)Quota_?(Limit)?(Exceeded|Reached)|StorageFull|InsufficientCapacity");
+
+  private static final int INSUFFICIENT_STORAGE = 507;
 
   private final BackupLocation.Bucket bucket;
   private final Supplier<S3Client> connect;
@@ -85,7 +94,8 @@ public final class S3Bucket implements BackupPlace {
       throw e; // of the store that is being uploaded
     } catch (RuntimeException e) {
       stale = true;
-      throw new IOException(this + name + ": " + reason(e), e);
+      String message = this + name + ": " + reason(e);
+      throw isFull(e) ? new FullException(message) : new IOException(message, e);
     } finally {
       leave();
     }
@@ -105,7 +115,20 @@ public final class S3Bucket implements BackupPlace {
     }
   }
 
+  private static boolean isFull(RuntimeException e) {
+    return e instanceof AwsServiceException error
+        && (error.statusCode() == INSUFFICIENT_STORAGE || FULL.matcher(code(error)).find());
+  }
+
+  private static String code(AwsServiceException error) {
+    var details = error.awsErrorDetails();
+    return details == null || details.errorCode() == null ? "" : details.errorCode();
+  }
+
   private static String reason(RuntimeException e) {
+    if (e instanceof AwsServiceException error && !code(error).isEmpty()) {
+      return code(error) + ": " + e.getMessage();
+    }
     return e.getMessage() == null ? e.toString() : e.getMessage();
   }
 

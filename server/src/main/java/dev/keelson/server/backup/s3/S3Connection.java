@@ -50,10 +50,14 @@ public final class S3Connection {
     return builder.build();
   }
 
-  /** Many servers support neither chunked uploads nor the newer checksums. */
+  /**
+   * Many servers support neither chunked uploads nor the newer checksums. The JDK drops the body of
+   * an error that arrives instead of "100 Continue", and with it the error code.
+   */
   static S3ClientBuilder prepared() {
     return S3Client.builder()
-        .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
+        .serviceConfiguration(
+            service -> service.chunkedEncodingEnabled(false).expectContinueEnabled(false))
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
   }

@@ -1,5 +1,6 @@
 package dev.keelson.server.maintenance.space;
 
+import dev.keelson.machine.disk.StoredFiles;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
@@ -253,11 +254,10 @@ public final class SpaceReclaimer implements AutoCloseable {
       return new Result.Done();
     }
 
-    /** A file system that does not report its size is assumed to have enough space. */
     private long usableBytes() {
       try {
         var data = disk.volumes().getFirst();
-        return data.totalBytes() == 0 ? Long.MAX_VALUE : data.usableBytes();
+        return StoredFiles.usableBytes(data.totalBytes(), data.usableBytes());
       } catch (IOException e) {
         log.warn("failed to read the free disk space: {}", e.toString());
         return 0;

@@ -10,6 +10,7 @@ import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.server.backup.BackupDirectory;
+import dev.keelson.server.backup.BackupPlace;
 import dev.keelson.server.backup.BackupPlace.Stored;
 import dev.keelson.server.backup.BucketContent;
 import dev.keelson.server.backup.Coverage;
@@ -186,14 +187,21 @@ class S3BucketTest {
     }
   }
 
-  @Test
-  void aRefusalIsToldWithoutCredentials() {
-    server.refuse(true);
+  @ParameterizedTest
+  @CsvSource({
+    "403, AccessDenied, false",
+    "403, QuotaExceeded, true",
+    "400, XMinioAdminBucketQuotaExceeded, true",
+    "507, Other, true"
+  })
+  void errorIsClassifiedByItsCode(int status, String code, boolean full) {
+    server.refuse(status, code);
 
-    assertThatThrownBy(() -> bucket.list(""))
-        .isInstanceOf(IOException.class)
-        .hasMessageStartingWith("s3://backups/a/b/: no (Service: S3, Status Code: 403")
+    assertThatThrownBy(() -> bucket.append("x", new byte[2 << 20]))
+        .isExactlyInstanceOf(full ? BackupPlace.FullException.class : IOException.class)
+        .hasMessageStartingWith("s3://backups/a/b/x: " + code)
         .hasMessageNotContaining("secret");
+    assertThat(server.lastHeader("Expect")).isEqualTo("null");
   }
 
   @ParameterizedTest

@@ -41,7 +41,6 @@ final class S3Double implements AutoCloseable {
   private static final int OK = 200;
   private static final int NO_CONTENT = 204;
   private static final int NOT_FOUND = 404;
-  private static final int FORBIDDEN = 403;
 
   private static final int PAGE = 1_000;
 
@@ -55,7 +54,8 @@ final class S3Double implements AutoCloseable {
   private final HttpServer server;
   private final SortedMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
   private final SortedMap<Integer, byte[]> parts = new ConcurrentSkipListMap<>();
-  private volatile boolean refusing;
+  private volatile int refusalStatus;
+  private volatile String refusalCode = "";
 
   private final Set<String> uploads = new ConcurrentSkipListSet<>();
   private final AtomicInteger breaks = new AtomicInteger();
@@ -123,8 +123,9 @@ final class S3Double implements AutoCloseable {
     return parts.size();
   }
 
-  void refuse(boolean all) {
-    refusing = all;
+  void refuse(int status, String code) {
+    refusalCode = code;
+    refusalStatus = status;
   }
 
   private void answer(HttpExchange call) throws IOException {
@@ -138,8 +139,8 @@ final class S3Double implements AutoCloseable {
         send(call, OK, webPage.get());
         return;
       }
-      if (refusing) {
-        send(call, FORBIDDEN, "<Error><Code>AccessDenied</Code><Message>no</Message></Error>");
+      if (refusalStatus != 0) {
+        send(call, refusalStatus, "<Error><Code>" + refusalCode + "</Code></Error>");
         return;
       }
       switch (call.getRequestMethod()) {

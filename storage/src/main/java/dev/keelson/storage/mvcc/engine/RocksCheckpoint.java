@@ -93,7 +93,7 @@ final class RocksCheckpoint {
       needed +=
           StoredFiles.attributes(store.resolve(name)).map(file -> file.size() * 5 / 4).orElse(0L);
     }
-    long free = store.toFile().getUsableSpace();
+    long free = StoredFiles.usableBytes(store);
     if (free < needed) {
       throw new IOException(
           "the file system has no hard links, and a copy needs %d bytes, but %d are free"
