@@ -12,6 +12,7 @@ import dev.keelson.storage.mvcc.Revision;
 import dev.keelson.storage.mvcc.StoreContent;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Optional;
 
 /**
  * Writes the changes since a backup in revision order, so that each state between two backups can
@@ -33,6 +34,14 @@ final class ChangeStream {
   private final int lastInherited;
 
   private ChangesFile file;
+
+  /**
+   * The head of an empty part that takes the next file number in a bucket. An upload with that
+   * number may have timed out, even before a restart, and would replace a newer object when it
+   * arrives. With a name of its own, it only overlaps the next files, like one of a deposed leader.
+   * The number cannot be skipped, because readers take a gap for a loss.
+   */
+  private Optional<PartHead> placeholder = Optional.empty();
 
   /** Whether the file exists and can grow. */
   private boolean begun;
@@ -85,7 +94,14 @@ final class ChangeStream {
       carried.setRepeatedTimes(previous.getRepeatedTimes());
     }
     this.context = context;
-    this.lastInherited = fileNumber;
+    if (fileNumber > 0 && !context.place.filesGrow()) {
+      var head = carried.clone().setAfterRevision(revision).setRevision(revision);
+      if (previous.hasPoint() && previous.getRevision() == revision) {
+        head.setPoint(previous.getPoint());
+      }
+      placeholder = Optional.of(head.build());
+    }
+    this.lastInherited = fileNumber + (placeholder.isPresent() ? 1 : 0);
     this.file = new ChangesFile(id, revision, fileNumber, context.source.disks().own());
     this.revision = revision;
 
@@ -230,6 +246,12 @@ final class ChangeStream {
     return later.stream().anyMatch(other -> other.number() > file.number());
   }
 
+  private void send(ChangesFile target, PartHead head, PartContent content) throws IOException {
+    byte[] encoded = Parts.encode(head, content, context.recipients());
+    context.store.inLocation(() -> context.place.append(target.name(), encoded));
+    context.health.progress();
+  }
+
   /** The part that is being made. */
   private final class Gathered {
     final PartContent.Builder part = PartContent.newBuilder();
@@ -264,17 +286,21 @@ final class ChangeStream {
     }
 
     void write(long complete) throws IOException {
+      if (placeholder.isPresent()) {
+        var empty = new ChangesFile(id(), revision, lastInherited, ChangesFile.PLACEHOLDER);
+        send(empty, placeholder.get(), PartContent.getDefaultInstance());
+        placeholder = Optional.empty();
+      }
       if (!begun || !context.place.filesGrow()) {
-        file = new ChangesFile(file.stream(), revision, file.number() + 1, file.writer());
+        int number = Math.max(file.number(), lastInherited) + 1;
+        file = new ChangesFile(file.stream(), revision, number, file.writer());
       }
       var head = whole.toBuilder().setAfterRevision(revision).setRevision(complete);
       if (complete < whole.getRevision()) {
         head.clearCompactRevision();
       }
       states.addChanges(part, content, revision, complete);
-      byte[] encoded = Parts.encode(head.build(), part.build(), context.recipients());
-      context.store.inLocation(() -> context.place.append(file.name(), encoded));
-      context.health.progress();
+      send(file, head.build(), part.build());
       begun = true;
       revision = complete;
       writtenBefore = whole.getBeforeEpochSeconds();

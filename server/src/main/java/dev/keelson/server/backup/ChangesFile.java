@@ -18,6 +18,9 @@ import java.util.regex.Pattern;
 record ChangesFile(String stream, long after, int number, long writer) {
   static final String PREFIX = "changes-";
 
+  /** The writer in the name of a file that only takes a number. It is first among equal numbers. */
+  static final long PLACEHOLDER = Long.MIN_VALUE;
+
   /** In this order the files of a stream tell its history. */
   static final Comparator<ChangesFile> ORDER =
       Comparator.comparingLong(ChangesFile::after)

@@ -43,6 +43,14 @@ final class StreamChoice {
     ChangesFile lastFile() {
       return stream.changes().getLast();
     }
+
+    long lastWriter() {
+      return stream.changes().reversed().stream()
+          .mapToLong(ChangesFile::writer)
+          .filter(writer -> writer != ChangesFile.PLACEHOLDER)
+          .findFirst()
+          .orElse(0);
+    }
   }
 
   /** The last part of another timeline that the store has too. */
@@ -198,7 +206,7 @@ final class StreamChoice {
         .isPresent()) {
       return true;
     }
-    return context.source().disks().isKnown(end.lastFile().writer())
+    return context.source().disks().isKnown(end.lastWriter())
         && context
             .store()
             .read(

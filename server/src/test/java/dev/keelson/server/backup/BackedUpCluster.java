@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -40,6 +41,8 @@ final class BackedUpCluster implements LogReader, AutoCloseable {
   static final int MEMBERS = 3;
 
   private static final MvccConfig STORE = new MvccConfig(1_000, 0, 0, 0);
+
+  Consumer<ChangesFile> afterAppend = _ -> {};
 
   private final Setup setup;
   private final Recipients recipients;
@@ -111,7 +114,13 @@ final class BackedUpCluster implements LogReader, AutoCloseable {
       return new RecordingPlace(
           setup.directory,
           setup.likeBucket,
-          part -> written.add(new Written(part, (int) store.applied().index())));
+          part -> {
+            afterAppend.accept(part.file());
+            // A placeholder repeats the head of the part before it.
+            boolean repeats = part.file().writer() == ChangesFile.PLACEHOLDER && !written.isEmpty();
+            int step = repeats ? written.getLast().step : (int) store.applied().index();
+            written.add(new Written(part, step));
+          });
     }
 
     private Backups startBackups() {

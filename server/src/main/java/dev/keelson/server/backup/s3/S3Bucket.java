@@ -1,5 +1,7 @@
 package dev.keelson.server.backup.s3;
 
+import dev.keelson.machine.time.Clock;
+import dev.keelson.machine.time.SystemClock;
 import dev.keelson.server.backup.BackupPlace;
 import dev.keelson.server.backup.BackupPlace.Stored;
 import dev.keelson.server.backup.EtcdImage;
@@ -14,7 +16,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,8 +24,6 @@ import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.CommonPrefix;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.utils.Md5Utils;
@@ -48,6 +47,14 @@ public final class S3Bucket implements BackupPlace {
   private final BackupLocation.Bucket bucket;
   private final Supplier<S3Client> connect;
   private final Identities identities;
+  private final Clock clock;
+
+  /** For one listing, and for one change object, which its readers hold as a whole. */
+  private final long maxHeapBytes;
+
+  /** The last full backup whose upload has failed, and may still arrive. */
+  private String unsettled = "";
+
   private Optional<ChangeCache> cache = Optional.empty();
   private Optional<S3Client> connected = Optional.empty();
 
@@ -69,6 +76,17 @@ public final class S3Bucket implements BackupPlace {
    * @param connect makes a client, which may have to ask for credentials and region
    */
   public S3Bucket(BackupLocation.Bucket bucket, Supplier<S3Client> connect, Identities identities) {
+    this(bucket, connect, identities, new SystemClock(), Runtime.getRuntime().maxMemory() / 3);
+  }
+
+  S3Bucket(
+      BackupLocation.Bucket bucket,
+      Supplier<S3Client> connect,
+      Identities identities,
+      Clock clock,
+      long maxHeapBytes) {
+    this.clock = clock;
+    this.maxHeapBytes = maxHeapBytes;
     this.identities = identities;
     this.bucket = bucket;
     this.connect = connect;
@@ -92,7 +110,7 @@ public final class S3Bucket implements BackupPlace {
       throw new NoSuchFileException(this + name, null, "the object does not exist");
     } catch (EngineException e) {
       throw e; // of the store that is being uploaded
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | StackOverflowError e) { // the SDK parses XML recursively
       stale = true;
       String message = this + name + ": " + reason(e);
       throw isFull(e) ? new FullException(message) : new IOException(message, e);
@@ -115,7 +133,7 @@ public final class S3Bucket implements BackupPlace {
     }
   }
 
-  private static boolean isFull(RuntimeException e) {
+  private static boolean isFull(Throwable e) {
     return e instanceof AwsServiceException error
         && (error.statusCode() == INSUFFICIENT_STORAGE || FULL.matcher(code(error)).find());
   }
@@ -125,7 +143,7 @@ public final class S3Bucket implements BackupPlace {
     return details == null || details.errorCode() == null ? "" : details.errorCode();
   }
 
-  private static String reason(RuntimeException e) {
+  private static String reason(Throwable e) {
     if (e instanceof AwsServiceException error && !code(error).isEmpty()) {
       return code(error) + ": " + e.getMessage();
     }
@@ -148,59 +166,28 @@ public final class S3Bucket implements BackupPlace {
 
   @Override
   public List<Stored> list(String prefix) throws IOException {
-    var objects =
-        list(
-            prefix,
-            page ->
-                page.contents().stream()
-                    .map(
-                        object ->
-                            new Stored(
-                                object.key().substring(bucket.prefix().length()),
-                                object.size(),
-                                object.lastModified())));
+    var objects = listing(prefix).objects;
     cache.ifPresent(changes -> objects.forEach(changes::listed));
     return objects;
   }
 
-  private <T> List<T> list(String prefix, Function<ListObjectsV2Response, Stream<T>> entries)
-      throws IOException {
-    return call(
-        "",
-        client ->
-            client
-                .listObjectsV2Paginator(
-                    request -> request.bucket(bucket.name()).prefix(key(prefix)).delimiter("/"))
-                .stream()
-                .map(S3Bucket::requireListing)
-                .flatMap(entries)
-                .toList());
-  }
-
-  /** The SDK parses any XML, and an empty body, as the listing of an empty bucket. */
-  private static ListObjectsV2Response requireListing(ListObjectsV2Response page) {
-    if (page.isTruncated() == null && page.keyCount() == null && page.name() == null) {
-      throw new IllegalStateException(
-          "the response is not an S3 listing: check that the endpoint is the S3 API, and not a web"
-              + " console or a proxy");
-    }
-    return page;
-  }
-
   @Override
   public List<String> folders(String prefix) throws IOException {
-    return list(
-        prefix,
-        page ->
-            page.commonPrefixes().stream()
-                .map(CommonPrefix::prefix)
-                .map(key -> key.substring(bucket.prefix().length(), key.length() - 1)));
+    return listing(prefix).folders;
+  }
+
+  private Listing listing(String prefix) throws IOException {
+    return call("", client -> Listing.of(client, bucket, prefix, maxHeapBytes));
   }
 
   /** What was sent is deleted if it fails. */
   @Override
   public void save(String name, EtcdImage image, ReadListener reading) throws IOException {
+    if (name.equals(unsettled)) {
+      throw new IOException(this + name + ": an earlier upload with this name may still arrive");
+    }
     abortAbandonedUploads();
+    unsettled = name;
     long sum =
         call(
             name,
@@ -213,13 +200,14 @@ public final class S3Bucket implements BackupPlace {
               }
             });
     long stored;
-    try (var in = new ListenedInput(read(name), reading)) {
+    try (var in = new ListenedInput(download(name, image.maxFileBytes()), reading)) {
       stored = EtcdImage.sumOf(in);
     }
     if (stored != sum) {
       delete(name);
       throw new IOException(this + name + ": the object differs from what was uploaded");
     }
+    unsettled = "";
   }
 
   /**
@@ -231,7 +219,8 @@ public final class S3Bucket implements BackupPlace {
       var uploads = uploads(key(BACKUP_PREFIX));
       // MinIO finds uploads only by their whole key, or without a prefix.
       for (var upload : uploads.isEmpty() ? uploads("") : uploads) {
-        if (upload.key().matches(Pattern.quote(key(BACKUP_PREFIX)) + "[^/]+\\.db(\\.age)?")) {
+        if (String.valueOf(upload.key())
+            .matches(Pattern.quote(key(BACKUP_PREFIX)) + "[^/]+\\.db(\\.age)?")) {
           var unused =
               call(
                   "",
@@ -294,8 +283,31 @@ public final class S3Bucket implements BackupPlace {
   }
 
   private InputStream download(String name) throws IOException {
+    return download(name, name.contains(BACKUP_PREFIX) ? Long.MAX_VALUE : maxHeapBytes);
+  }
+
+  /** Only for a response that does not state its length. */
+  private long listedBytes(String name) throws IOException {
+    return listing(name).objects.stream()
+        .filter(object -> object.name().equals(name))
+        .findAny()
+        .orElseThrow(() -> new IOException(this + name + ": the object is not listed"))
+        .bytes();
+  }
+
+  private InputStream download(String name, long maxBytes) throws IOException {
     return new Download(
         this + name,
+        clock,
+        stated -> {
+          long bytes = stated == null || stated < 0 ? listedBytes(name) : stated;
+          if (bytes > maxBytes) {
+            throw new IOException(
+                "%s%s: the object has %d bytes, but the limit is %d"
+                    .formatted(this, name, bytes, maxBytes));
+          }
+          return bytes;
+        },
         options ->
             call(
                 name,

@@ -1,9 +1,11 @@
 package dev.keelson.server.backup.s3;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
@@ -30,7 +32,11 @@ public final class S3Connection {
             .map(Region::of)
             .orElseGet(() -> endpoint.isPresent() ? Region.US_EAST_1 : regionOfMachine());
     var builder =
-        prepared()
+        prepared(
+                client ->
+                    client
+                        .defaultProfileFileSupplier(settings.files())
+                        .defaultProfileName(settings.profileName()))
             .httpClient(AwsHttpService.client(settings))
             .region(region)
             .crossRegionAccessEnabled(true)
@@ -39,13 +45,7 @@ public final class S3Connection {
                 DefaultCredentialsProvider.builder()
                     .profileFile(settings.files())
                     .profileName(settings.profileName())
-                    .build())
-            .overrideConfiguration(
-                client ->
-                    client
-                        .defaultProfileFileSupplier(settings.files())
-                        .defaultProfileName(settings.profileName())
-                        .apiCallAttemptTimeout(LONGEST_REQUEST));
+                    .build());
     endpoint.ifPresent(builder::endpointOverride);
     return builder.build();
   }
@@ -54,8 +54,14 @@ public final class S3Connection {
    * Many servers support neither chunked uploads nor the newer checksums. The JDK drops the body of
    * an error that arrives instead of "100 Continue", and with it the error code.
    */
-  static S3ClientBuilder prepared() {
+  static S3ClientBuilder prepared(Consumer<ClientOverrideConfiguration.Builder> profile) {
     return S3Client.builder()
+        .overrideConfiguration(
+            profile.andThen(
+                client ->
+                    client
+                        .apiCallAttemptTimeout(LONGEST_REQUEST)
+                        .addExecutionInterceptor(new XmlLimit())))
         .serviceConfiguration(
             service -> service.chunkedEncodingEnabled(false).expectContinueEnabled(false))
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)

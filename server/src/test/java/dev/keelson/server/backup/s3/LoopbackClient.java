@@ -11,7 +11,7 @@ public final class LoopbackClient {
   private LoopbackClient() {}
 
   public static S3Client of(String url, String key, String secret) {
-    return S3Connection.prepared()
+    return S3Connection.prepared(_ -> {})
         .endpointOverride(URI.create(url))
         .forcePathStyle(true)
         .region(Region.US_EAST_1)

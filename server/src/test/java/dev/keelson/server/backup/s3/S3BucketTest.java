@@ -146,6 +146,16 @@ class S3BucketTest {
     assertThat(server.uploads()).containsExactlyInAnyOrderElementsOf(others);
   }
 
+  @Test
+  void nameOfAFailedBackupIsNotUsedAgain() throws IOException {
+    server.refuse(408, "Timeout");
+    assertThatThrownBy(() -> save("first")).hasMessageContaining("Timeout");
+    server.refuse(0, "");
+
+    assertThatThrownBy(() -> save("first")).hasMessageContaining("may still arrive");
+    save("second");
+  }
+
   private byte[] store(String name, int seed) throws IOException {
     var content = new byte[100_000];
     new Random(seed).nextBytes(content);

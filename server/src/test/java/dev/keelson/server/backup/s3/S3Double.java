@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -42,13 +43,28 @@ final class S3Double implements AutoCloseable {
   private static final int NO_CONTENT = 204;
   private static final int NOT_FOUND = 404;
 
-  private static final int PAGE = 1_000;
-
   /** Runs before each response, with the path of the request. */
   volatile Consumer<String> onRequest = _ -> {};
 
   /** If present, the response to every request, as from a server that is not S3. */
   volatile Optional<String> webPage = Optional.empty();
+
+  volatile int pageSize = 1_000;
+
+  /** Whether it has only version 1 of ListObjects. */
+  volatile boolean versionOne;
+
+  /** Changes each page of a listing. */
+  volatile UnaryOperator<String> listings = page -> page;
+
+  /** Gets each request first. */
+  volatile Fault fault = _ -> false;
+
+  /** Returns whether it has responded. */
+  @FunctionalInterface
+  interface Fault {
+    boolean respond(HttpExchange call) throws IOException;
+  }
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final HttpServer server;
@@ -135,6 +151,9 @@ final class S3Double implements AutoCloseable {
       var query = query(call.getRequestURI());
       lastHeaders = call.getRequestHeaders();
       onRequest.accept(path);
+      if (fault.respond(call)) {
+        return;
+      }
       if (webPage.isPresent()) {
         send(call, OK, webPage.get());
         return;
@@ -222,39 +241,8 @@ final class S3Double implements AutoCloseable {
       send(call, OK, "<ListMultipartUploadsResult>" + found + "</ListMultipartUploadsResult>");
       return;
     }
-    if (query.containsKey("list-type")) {
-      String bucket = path.replaceAll("/$", "") + "/";
-      String prefix = bucket + query.getOrDefault("prefix", "");
-      var page =
-          objects.tailMap(query.getOrDefault("continuation-token", prefix)).entrySet().stream()
-              .takeWhile(object -> object.getKey().startsWith(prefix))
-              .limit(PAGE + 1)
-              .toList();
-      String next =
-          page.size() > PAGE
-              ? "<NextContinuationToken>" + page.getLast().getKey() + "</NextContinuationToken>"
-              : "";
-      String found =
-          page.stream()
-              .limit(PAGE)
-              .map(
-                  object ->
-                      ("<Contents><Key>%s</Key><Size>%d</Size>"
-                              + "<LastModified>%s</LastModified></Contents>")
-                          .formatted(
-                              object.getKey().substring(bucket.length()),
-                              object.getValue().length,
-                              WRITTEN))
-              .collect(Collectors.joining());
-      send(
-          call,
-          OK,
-          "<ListBucketResult><IsTruncated>"
-              + !next.isEmpty()
-              + "</IsTruncated>"
-              + next
-              + found
-              + "</ListBucketResult>");
+    if (query.containsKey("delimiter")) {
+      send(call, OK, listings.apply(list(path.replaceAll("/$", "") + "/", query)));
       return;
     }
     byte[] object = objects.get(path);
@@ -274,6 +262,28 @@ final class S3Double implements AutoCloseable {
     boolean broken = breaks.getAndDecrement() > 0 && bytesBeforeBreak < rest;
     call.getResponseBody().write(object, from, broken ? bytesBeforeBreak : rest);
     call.getResponseBody().flush();
+  }
+
+  private String list(String bucket, Map<String, String> query) {
+    String prefix = bucket + query.getOrDefault("prefix", "");
+    String after = query.get(versionOne ? "marker" : "continuation-token");
+    var keys =
+        objects.tailMap(after == null ? prefix : bucket + after + "\0").entrySet().stream()
+            .takeWhile(object -> object.getKey().startsWith(prefix))
+            .limit(pageSize + 1L)
+            .toList();
+    var xml = new StringBuilder("<ListBucketResult>");
+    String key = "";
+    for (var object : keys.subList(0, Math.min(keys.size(), pageSize))) {
+      key = object.getKey().substring(bucket.length());
+      xml.append(
+          "<Contents><Key>%s</Key><Size>%d</Size><LastModified>%s</LastModified></Contents>"
+              .formatted(key, object.getValue().length, WRITTEN));
+    }
+    if (keys.size() > pageSize && !versionOne) {
+      xml.append("<NextContinuationToken>" + key + "</NextContinuationToken>");
+    }
+    return xml + "<IsTruncated>" + (keys.size() > pageSize) + "</IsTruncated></ListBucketResult>";
   }
 
   private static void send(HttpExchange call, int status, String text) throws IOException {
