@@ -9,7 +9,7 @@ usage() {
   cat <<'TXT'
 deploy/compose.sh [step ...]     default: install daemon images up smoke down
 
-  install    install docker, docker-compose, debootstrap, iptables and etcdctl from Debian
+  install    install docker, docker-compose, debootstrap, network tools and etcdctl from Debian
   daemon     start dockerd, unless it is running
   tree       only download the Debian system for `base`, which needs no daemon
   base       create the base images, if missing: Debian, and Debian with this machine's JDK 25
@@ -65,6 +65,9 @@ install() {
   command -v dockerd >/dev/null || packages+=(docker.io iptables)
   docker compose version >/dev/null 2>&1 || command -v docker-compose >/dev/null ||
     packages+=(docker-compose)
+  command -v nft >/dev/null || packages+=(nftables)
+  command -v tc >/dev/null || packages+=(iproute2)
+  command -v ping >/dev/null || packages+=(iputils-ping)
   command -v debootstrap >/dev/null || packages+=(debootstrap)
   command -v etcdctl >/dev/null || packages+=(etcd-client)
   command -v docker >/dev/null || packages+=(docker-cli)

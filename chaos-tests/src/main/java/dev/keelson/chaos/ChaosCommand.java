@@ -50,14 +50,20 @@ final class ChaosCommand implements Callable<Integer> {
     SIMULATION
   }
 
-  /** Parses a fault by its name in histories and reports. */
-  static final class FaultWords implements CommandLine.ITypeConverter<FaultKind> {
-    @Override
-    public FaultKind convert(String word) {
-      return Stream.of(FaultKind.values())
-          .filter(kind -> kind.word().equals(word))
-          .findFirst()
-          .orElseThrow(() -> new CommandLine.TypeConversionException("unknown fault: " + word));
+  /** The faults, by their names in histories and reports. */
+  static final class FaultNames extends Names<FaultKind> {
+    FaultNames() {
+      super("fault", List.of(FaultKind.values()), FaultKind::word);
+    }
+  }
+
+  /** The values of {@code --scenario}. */
+  static final class ScenarioNames extends Names<String> {
+    ScenarioNames() {
+      super(
+          "scenario",
+          Stream.concat(Stream.of("all"), Scenario.all().stream().map(Scenario::name)).toList(),
+          name -> name);
     }
   }
 
@@ -66,14 +72,21 @@ final class ChaosCommand implements Callable<Integer> {
       description = "where members run: processes (default), compose or simulation")
   private Place env = Place.PROCESSES;
 
-  @Option(names = "--scenario", description = "scenario to run, or all (default: all)")
+  @Option(
+      names = "--scenario",
+      converter = ScenarioNames.class,
+      completionCandidates = ScenarioNames.class,
+      description = "scenario to run (default: all): ${COMPLETION-CANDIDATES}")
   private String scenario = "all";
 
   @Option(
       names = "--faults",
       split = ",",
-      converter = FaultWords.class,
-      description = "comma-separated faults to inject (default: those of the scenario)")
+      converter = FaultNames.class,
+      completionCandidates = FaultNames.class,
+      description =
+          "comma-separated faults to inject (default: those of the scenario): "
+              + "${COMPLETION-CANDIDATES}")
   private List<FaultKind> faults = List.of();
 
   @Option(
@@ -112,14 +125,6 @@ final class ChaosCommand implements Callable<Integer> {
             .filter(one -> scenario.equals("all") ? fits(one) : one.name().equals(scenario))
             .map(one -> faults.isEmpty() ? one : one.under(faults))
             .toList();
-    if (chosen.isEmpty()) {
-      out.println(
-          "unknown scenario "
-              + scenario
-              + "; available scenarios: "
-              + Scenario.all().stream().map(Scenario::name).toList());
-      return CommandLine.ExitCode.USAGE;
-    }
     if (!chosen.stream().allMatch(this::fits)) {
       out.println(
           env == Place.COMPOSE

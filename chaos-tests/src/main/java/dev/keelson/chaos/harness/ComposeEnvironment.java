@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 
 /**
  * The members of {@code docker-compose.yml} in a project of their own. Clients use the members'
- * addresses on docker's bridge, which needs Linux; cuts need root, nsenter and iptables.
+ * addresses on docker's bridge, which needs Linux; cuts need root, nsenter and nft.
  */
 public final class ComposeEnvironment implements Environment {
   /** The number of members in {@code docker-compose.yml}. */
@@ -69,7 +69,7 @@ public final class ComposeEnvironment implements Environment {
         List.of("docker", "image", "inspect", image()),
         "missing image " + image() + "; run deploy/compose.sh images");
     require(List.of("nsenter", "--version"), "partitions require nsenter (Debian: util-linux)");
-    require(List.of("iptables", "--version"), "partitions require iptables (Debian: iptables)");
+    require(List.of("nft", "--version"), "partitions require nft (Debian: nftables)");
   }
 
   private void require(List<String> command, String otherwise) {

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
-import java.util.regex.Pattern;
 
 /**
  * The network of a cluster of containers. A cut is a rule in the packet filter of the receiving
@@ -15,8 +14,6 @@ import java.util.regex.Pattern;
  * set again. Used by one thread.
  */
 final class ComposeLinks implements Links {
-  private static final Pattern BLANKS = Pattern.compile("\\s+");
-
   private record Cut(int from, int to) {}
 
   private final Docker docker;
@@ -40,23 +37,21 @@ final class ComposeLinks implements Links {
   @Override
   public void cut(int from, int to) {
     if (cuts.add(new Cut(from, to))) {
-      drop(from, to);
+      ends(to);
+      started(to);
     }
   }
 
-  private void drop(int from, int to) {
-    long pid = pidOf.applyAsLong(to);
-    if (pid != 0) {
-      docker.iptables(pid, "-A", "INPUT", "-s", file.address(from), "-j", "DROP");
-    }
-  }
-
-  /** Sets the cuts of a restarted member again. */
+  /** Sets the cuts of a member, which also resets its counters. */
   void started(int member) {
-    for (Cut cut : cuts) {
-      if (cut.to() == member) {
-        drop(cut.from(), member);
-      }
+    long pid = pidOf.applyAsLong(member);
+    if (pid != 0) {
+      List<String> sources =
+          cuts.stream()
+              .filter(cut -> cut.to() == member)
+              .map(cut -> file.address(cut.from()))
+              .toList();
+      new NetworkNamespace(pid).drop(sources, List.of());
     }
   }
 
@@ -93,14 +88,11 @@ final class ComposeLinks implements Links {
 
   @Override
   public void heal() {
-    for (int member = 0; member < file.members(); member++) {
-      long pid = pidOf.applyAsLong(member);
-      if (pid != 0) {
-        swallowedBefore += counted(member);
-        docker.iptables(pid, "-F", "INPUT");
-      }
-    }
     cuts.clear();
+    for (int member = 0; member < file.members(); member++) {
+      ends(member);
+      started(member);
+    }
     for (int member : disconnected) {
       docker.docker(
           "network",
@@ -135,16 +127,6 @@ final class ComposeLinks implements Links {
 
   private long counted(int member) {
     long pid = pidOf.applyAsLong(member);
-    return pid == 0 ? 0 : droppedBytes(docker.iptables(pid, "-L", "INPUT", "-v", "-x", "-n"));
-  }
-
-  /** The bytes of all DROP rules in a listing with exact numbers. */
-  static long droppedBytes(String listing) {
-    return listing
-        .lines()
-        .map(line -> List.of(BLANKS.split(line.strip())))
-        .filter(fields -> fields.size() > 3 && fields.get(2).equals("DROP"))
-        .mapToLong(fields -> Long.parseLong(fields.get(1)))
-        .sum();
+    return pid == 0 ? 0 : new NetworkNamespace(pid).droppedBytes();
   }
 }

@@ -45,14 +45,6 @@ final class Docker {
     return run(command);
   }
 
-  /** Runs iptables in the network namespace of a container's first process. */
-  String iptables(long pid, String... arguments) {
-    var command = new ArrayList<>(List.of("nsenter", "-t", Long.toString(pid), "-n"));
-    command.addAll(List.of("iptables", "-w"));
-    command.addAll(List.of(arguments));
-    return run(command);
-  }
-
   boolean succeeds(List<String> command) {
     try {
       run(command);
@@ -62,7 +54,7 @@ final class Docker {
     }
   }
 
-  private String run(List<String> command) {
+  String run(List<String> command) {
     try {
       // To a file, so that a long output cannot block the command.
       Path output = Files.createTempFile("keelson-docker", ".out");

@@ -63,8 +63,8 @@ public final class Nemesis {
     members = new MemberFaults(environment, recorder, witness, soon, this::startAgain);
   }
 
-  public void run(Schedule schedule) {
-    for (Schedule.Step step : schedule.steps()) {
+  public void run(Schedule<FaultKind> schedule) {
+    for (Schedule.Step<FaultKind> step : schedule.steps()) {
       taken.clear();
       var holding = new ArrayList<Holding>();
       try {

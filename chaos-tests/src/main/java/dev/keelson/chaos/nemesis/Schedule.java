@@ -4,12 +4,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 
 /**
  * The faults of a run over time, drawn from a seed: mostly one at a time, sometimes two, or a storm
  * of restarts.
+ *
+ * @param <K> the kinds of faults
  */
-public record Schedule(List<Step> steps) {
+public record Schedule<K>(List<Step<K>> steps) {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   /**
@@ -17,7 +20,7 @@ public record Schedule(List<Step> steps) {
    *
    * @param quiet time without faults afterwards
    */
-  public record Step(List<FaultKind> kinds, Duration lasts, Duration quiet) {
+  public record Step<K>(List<K> kinds, Duration lasts, Duration quiet) {
     public Step {
       kinds = List.copyOf(kinds);
     }
@@ -28,31 +31,41 @@ public record Schedule(List<Step> steps) {
   }
 
   /** Every kind comes once before any comes again, as far as there is time. */
-  public static Schedule draw(long seed, List<FaultKind> kinds, Duration total) {
+  public static Schedule<FaultKind> draw(long seed, List<FaultKind> kinds, Duration total) {
+    return draw(seed, kinds, total, FaultKind::isAlone);
+  }
+
+  /**
+   * Draws a schedule of any kinds of faults.
+   *
+   * @param isAlone whether a fault needs a step of its own
+   */
+  public static <K> Schedule<K> draw(
+      long seed, List<K> kinds, Duration total, Predicate<K> isAlone) {
     var random = new Random(seed);
-    var steps = new ArrayList<Step>();
-    var left = new ArrayList<FaultKind>();
+    var steps = new ArrayList<Step<K>>();
+    var left = new ArrayList<K>();
     Duration planned = Duration.ZERO;
     while (planned.compareTo(total) < 0) {
       int together = random.nextInt(10) < 7 ? 1 : 2 + random.nextInt(2);
-      var chosen = new ArrayList<FaultKind>();
+      var chosen = new ArrayList<K>();
       for (int i = 0; i < together; i++) {
         if (left.isEmpty()) {
           left.addAll(kinds);
         }
-        FaultKind kind = left.remove(random.nextInt(left.size()));
+        K kind = left.remove(random.nextInt(left.size()));
         if (!chosen.contains(kind)) {
           chosen.add(kind);
         }
       }
       Duration lasts = lasts(random, total);
       Duration quiet = Duration.ofMillis(1_000 + random.nextInt(2_000));
-      for (var kindsOfStep : apart(chosen)) {
-        steps.add(new Step(kindsOfStep, lasts, quiet));
+      for (var kindsOfStep : apart(chosen, isAlone)) {
+        steps.add(new Step<>(kindsOfStep, lasts, quiet));
         planned = planned.plus(lasts).plus(quiet);
       }
     }
-    return new Schedule(steps);
+    return new Schedule<>(steps);
   }
 
   /** Mostly seconds; in longer runs some faults last for ten, and a few for a minute. */
@@ -68,15 +81,15 @@ public record Schedule(List<Step> steps) {
   }
 
   /** Keeps the order; a fault that needs healthy members gets a step of its own. */
-  private static List<List<FaultKind>> apart(List<FaultKind> chosen) {
-    var steps = new ArrayList<List<FaultKind>>();
+  private static <K> List<List<K>> apart(List<K> chosen, Predicate<K> isAlone) {
+    var steps = new ArrayList<List<K>>();
     boolean open = false;
     for (var kind : chosen) {
-      if (!open || kind.isAlone()) {
+      if (!open || isAlone.test(kind)) {
         steps.add(new ArrayList<>());
       }
       steps.getLast().add(kind);
-      open = !kind.isAlone();
+      open = !isAlone.test(kind);
     }
     return steps;
   }

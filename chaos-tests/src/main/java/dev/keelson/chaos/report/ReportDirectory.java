@@ -1,6 +1,7 @@
 package dev.keelson.chaos.report;
 
 import dev.keelson.chaos.checkers.Verdict;
+import dev.keelson.chaos.checkers.Violation;
 import dev.keelson.chaos.history.History;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,21 +49,39 @@ public final class ReportDirectory {
     return totals;
   }
 
+  private static String findings(Verdict verdict) {
+    if (verdict.convicts()) {
+      Violation first = verdict.violations().getFirst();
+      long others = verdict.found().values().stream().mapToLong(Long::longValue).sum() - 1;
+      return first.rule()
+          + ": "
+          + first.explanation()
+          + (others == 0 ? "" : "; " + others + " more");
+    }
+    return verdict.gaps().isEmpty() ? "none" : verdict.gaps().getFirst();
+  }
+
   private String index() {
     var body =
         new StringBuilder(
             "<table><tr><th>run</th><th>verdict</th><th>operations</th><th>faults</th>"
-                + "<th>violations</th></tr>");
+                + "<th>findings</th></tr>");
     for (Run run : runs) {
       String word = run.verdict().word();
       body.append("<tr><td><a href=\"").append(Html.text(run.name()));
       body.append("/timeline.html\">").append(Html.text(run.name()));
       body.append("</a></td><td class=\"").append(word.toLowerCase(Locale.ROOT));
-      body.append("\">").append(word).append("</td><td>").append(run.operations());
+      body.append("\">")
+          .append(word)
+          .append("</td><td>")
+          .append(run.operations() == 0 ? "-" : "%,d".formatted(run.operations()));
       body.append("</td><td>").append(run.faults()).append("</td><td>");
-      body.append(Html.text(run.verdict().found().toString())).append("</td></tr>");
+      body.append(Html.text(findings(run.verdict()))).append("</td></tr>");
     }
-    body.append("</table><pre>").append(Html.text(totals.toString())).append("</pre>");
+    body.append("</table><h2>Totals</h2>");
+    totals.summaries().forEach(line -> body.append(Html.paragraph(line)));
+    body.append(Html.table(totals.faults()));
+    totals.omissions().forEach(line -> body.append(Html.paragraph(line)));
     return Html.page("Keelson chaos test report", "", body.toString());
   }
 }

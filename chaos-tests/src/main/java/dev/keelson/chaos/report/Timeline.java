@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -29,7 +30,10 @@ public final class Timeline {
   private static final int LEFT = 90;
   private static final String STYLE =
       ".ok{fill:#4c9f70}.definite{fill:#b0b0b0}.indefinite{fill:#e0a030}.guilty{fill:#d00020}"
-          + ".fault{fill:#c33;opacity:.12}.watch{fill:#3f6fb5}text{font:10px sans-serif}";
+          + ".fault{fill:#c33;opacity:.12}.watch{fill:#3f6fb5}text{font:10px sans-serif}"
+          + ".active{fill:#c33}.faults{width:100%}.faults td{white-space:nowrap}"
+          + ".faults td:last-child{width:100%}"
+          + ".faults svg{width:100%;min-width:12em;height:1em;background:#f0f0f0}";
 
   private final History history;
   private final Verdict verdict;
@@ -41,9 +45,17 @@ public final class Timeline {
     this.history = history;
     this.verdict = verdict;
     verdict.violations().forEach(violation -> guilty.addAll(violation.evidence()));
-    List<Operation> operations = history.operations();
-    start = operations.stream().mapToLong(Operation::callNanos).min().orElse(0);
-    end = operations.stream().mapToLong(Operation::returnNanos).max().orElse(1);
+    var times = new LongSummaryStatistics();
+    for (Item item : history.items()) {
+      if (item instanceof Operation operation) {
+        times.accept(operation.callNanos());
+        times.accept(operation.returnNanos());
+      } else if (item instanceof Item.Mark) {
+        times.accept(item.nanos());
+      }
+    }
+    start = times.getCount() == 0 ? 0 : times.getMin();
+    end = Math.max(start + 1, times.getMax());
   }
 
   public static String of(String title, History history, Verdict verdict) {
@@ -62,20 +74,43 @@ public final class Timeline {
     for (String gap : verdict.gaps()) {
       body.append("<p class=\"invalid\">").append(Html.text(gap)).append("</p>");
     }
-    picture(body);
+    faults(body);
+    if (!history.operations().isEmpty()) {
+      picture(body);
+    }
     return body.toString();
   }
 
   private void summary(StringBuilder body) {
-    body.append("<table><tr><th>check</th><th>count</th></tr>");
-    verdict.checked().forEach((what, count) -> row(body, what, count));
-    verdict.found().forEach((rule, count) -> row(body, "violations of " + rule, count));
+    var rows = new ArrayList<>(List.of(List.of("check", "count")));
+    verdict.checked().forEach((what, count) -> rows.add(List.of(what, count.toString())));
+    verdict
+        .found()
+        .forEach((rule, count) -> rows.add(List.of("violations of " + rule, count.toString())));
+    body.append(Html.table(rows));
+  }
+
+  /** One row for each fault, with a bar that shows when it was active. */
+  private void faults(StringBuilder body) {
+    body.append("<h2>Faults</h2><table class=\"faults\"><tr><th>fault</th><th>target</th>");
+    body.append("<th>from</th><th>until</th><th>0 to ").append(seconds(end)).append("</th></tr>");
+    for (Fault fault : history.faults()) {
+      String target = fault.target() + (fault.verified() ? "" : " (no effect seen)");
+      body.append("<tr>");
+      for (String cell :
+          List.of(fault.kind(), target, seconds(fault.fromNanos()), seconds(fault.untilNanos()))) {
+        body.append("<td>").append(Html.text(cell)).append("</td>");
+      }
+      body.append("<td><svg preserveAspectRatio=\"none\" viewBox=\"");
+      body.append(LEFT).append(" 0 ").append(WIDTH).append(" 1\">");
+      box(body, "active", fault.fromNanos(), fault.untilNanos(), 0, 1, fault.detail());
+      body.append("</svg></td></tr>");
+    }
     body.append("</table>");
   }
 
-  private static void row(StringBuilder body, String what, long count) {
-    body.append("<tr><td>").append(Html.text(what)).append("</td><td>");
-    body.append(count).append("</td></tr>");
+  private String seconds(long nanos) {
+    return String.format(Locale.ROOT, "%.1f s", (nanos - start) / 1e9);
   }
 
   private void picture(StringBuilder body) {

@@ -6,9 +6,13 @@ import dev.keelson.chaos.history.Fault;
 import dev.keelson.chaos.history.History;
 import dev.keelson.chaos.history.Operation;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Sums over many runs, by program. Used by one thread. */
 public final class Totals {
@@ -52,36 +56,69 @@ public final class Totals {
     sums.leftOut.putAll(leftOut);
   }
 
-  /** A Markdown table, after a line with the sums of each program. */
-  @Override
-  public String toString() {
-    var text = new StringBuilder();
+  /** One sentence for each program. */
+  List<String> summaries() {
+    var lines = new ArrayList<String>();
     programs.forEach(
-        (program, sums) ->
-            text.append(
-                "%s: runs %s, %,d operations, of which %,d succeeded%n"
-                    .formatted(program, sums.verdicts, sums.operations, sums.succeeded)));
-    text.append("\n| fault |");
-    programs.keySet().forEach(program -> text.append(" %s, times |".formatted(program)));
-    programs
-        .keySet()
-        .forEach(program -> text.append(" %s, longest without a write |".formatted(program)));
-    text.append("\n|---|").append("---|".repeat(2 * programs.size())).append('\n');
+        (program, sums) -> {
+          String calls =
+              "; %,d of %,d operations succeeded".formatted(sums.succeeded, sums.operations);
+          lines.add(program + ": " + counts(sums.verdicts) + (sums.operations == 0 ? "" : calls));
+        });
+    return lines;
+  }
+
+  /** For example, "2 passed, 1 INVALID". */
+  private static String counts(Map<String, Integer> counts) {
+    return counts.entrySet().stream()
+        .map(count -> count.getValue() + " " + count.getKey())
+        .collect(Collectors.joining(", "));
+  }
+
+  /** A header, and a row for each kind of fault. */
+  List<List<String>> faults() {
+    var header = new ArrayList<>(List.of("fault"));
+    programs.keySet().forEach(program -> header.add(program + ", times"));
+    // Outages are known only from the operations of the built-in workloads.
+    boolean hasOutages = programs.values().stream().anyMatch(sums -> sums.operations > 0);
+    if (hasOutages) {
+      programs.keySet().forEach(program -> header.add(program + ", longest without a write"));
+    }
+    var rows = new ArrayList<List<String>>(List.of(header));
     var kinds = new TreeSet<String>();
     programs.values().forEach(sums -> kinds.addAll(sums.faults.keySet()));
     for (String kind : kinds) {
-      text.append("| `").append(kind).append("` |");
-      programs
-          .values()
-          .forEach(sums -> text.append(" %d |".formatted(sums.faults.getOrDefault(kind, 0))));
-      programs.values().forEach(sums -> text.append(" %s |".formatted(sums.longest(kind))));
-      text.append('\n');
+      var row = new ArrayList<>(List.of(kind));
+      programs.values().forEach(sums -> row.add(sums.faults.getOrDefault(kind, 0).toString()));
+      if (hasOutages) {
+        programs.values().forEach(sums -> row.add(sums.longest(kind)));
+      }
+      rows.add(row);
     }
+    return rows;
+  }
+
+  /** One sentence for each fault that could not be injected. */
+  List<String> omissions() {
+    var lines = new ArrayList<String>();
     programs.forEach(
         (program, sums) ->
             sums.leftOut.forEach(
                 (kind, why) ->
-                    text.append("%nnot injected with %s: `%s`: %s".formatted(program, kind, why))));
-    return text.toString();
+                    lines.add("not injected with %s: %s: %s".formatted(program, kind, why))));
+    return lines;
+  }
+
+  /** The summaries, the faults as a Markdown table, and the omissions. */
+  @Override
+  public String toString() {
+    var table = new ArrayList<String>();
+    List<List<String>> rows = faults();
+    rows.forEach(row -> table.add("| " + String.join(" | ", row) + " |"));
+    table.add(1, "|" + "---|".repeat(rows.getFirst().size()));
+    return Stream.of(summaries(), table, omissions())
+        .map(lines -> String.join("\n", lines))
+        .collect(Collectors.joining("\n\n"))
+        .strip();
   }
 }

@@ -54,18 +54,4 @@ class ComposeFileTest {
     assertThat(FILE.environment()).hasSize(4);
     FILE.environment().keySet().forEach(name -> assertThat(yml).contains("${" + name));
   }
-
-  @Test
-  void onlyWhatCutsHaveSwallowedIsCounted() {
-    assertThat(
-            ComposeLinks.droppedBytes(
-                """
-                Chain INPUT (policy ACCEPT 12 packets, 3456 bytes)
-                    pkts      bytes target     prot opt in     out     source
-                       3      180 DROP       0    --  *      *       198.18.73.12         0.0.0.0/0
-                       9     1000 ACCEPT     0    --  *      *       0.0.0.0/0            0.0.0.0/0
-                       2    40020 DROP       0    --  *      *       198.18.73.13         0.0.0.0/0
-                """))
-        .isEqualTo(40_200);
-  }
 }

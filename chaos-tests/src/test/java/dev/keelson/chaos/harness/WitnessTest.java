@@ -53,11 +53,11 @@ class WitnessTest {
   @Test
   void aCrashIsSeenThoughTheMemberIsKilledAndStartedAgain() {
     var killing =
-        new Schedule.Step(List.of(FaultKind.KILL_ALL), Duration.ofSeconds(1), Duration.ZERO);
+        new Schedule.Step<>(List.of(FaultKind.KILL_ALL), Duration.ofSeconds(1), Duration.ZERO);
     cluster.end(1, A_BUG);
 
     new Nemesis(cluster, recorder, witness, 1, Duration.ofSeconds(1), _ -> {})
-        .run(new Schedule(List.of(killing)));
+        .run(new Schedule<>(List.of(killing)));
 
     assertThat(cluster.isWhole()).isTrue();
     assertThat(exitCodes()).containsExactly(KILLED, A_BUG, KILLED);

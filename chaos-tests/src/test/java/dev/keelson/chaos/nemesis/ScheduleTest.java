@@ -25,7 +25,7 @@ class ScheduleTest {
   void everyKindComesOnceBeforeAnyComesAgain() {
     for (long seed = 0; seed < 100; seed++) {
       Set<FaultKind> seen = new HashSet<>();
-      for (Schedule.Step step : Schedule.draw(seed, KINDS, Duration.ofMinutes(20)).steps()) {
+      for (var step : Schedule.draw(seed, KINDS, Duration.ofMinutes(20)).steps()) {
         for (FaultKind kind : step.kinds()) {
           if (seen.size() < KINDS.size()) {
             assertThat(seen.add(kind)).as("seed %d, %s", seed, kind).isTrue();
@@ -40,7 +40,7 @@ class ScheduleTest {
   @Test
   void membersAreExchangedWhileTheOthersAreWell() {
     for (long seed = 0; seed < 100; seed++) {
-      for (Schedule.Step step : Schedule.draw(seed, KINDS, Duration.ofMinutes(5)).steps()) {
+      for (var step : Schedule.draw(seed, KINDS, Duration.ofMinutes(5)).steps()) {
         if (step.kinds().contains(FaultKind.EXCHANGE_FOLLOWER)) {
           assertThat(step.kinds()).as("seed %d", seed).hasSize(1);
         }

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.chaos.checkers.Findings;
 import dev.keelson.chaos.checkers.GeneratedHistories;
 import dev.keelson.chaos.checkers.Verdict;
+import dev.keelson.chaos.history.Fault;
 import dev.keelson.chaos.history.History;
+import dev.keelson.chaos.history.Item;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +45,26 @@ class ReportDirectoryTest {
 
     String index = Files.readString(directory.resolve("report/index.html"));
     assertThat(index).contains("first/timeline.html", "second/timeline.html", "INVALID");
+    assertThat(index)
+        .contains("<td>none</td>", "<td>nothing happened</td>", "1 INVALID, 1 passed")
+        .contains("<td>" + history.faults().getFirst().kind() + "</td>")
+        .doesNotContain("{}", "|", "`", "<pre>");
     assertThat(directory.resolve("report/second/timeline.html")).exists();
+  }
+
+  @Test
+  void runWithoutOperationsShowsItsFaultsAtTheirTimes() {
+    long second = 1_000_000_000L;
+    var history =
+        History.of(
+            List.of(
+                new Item.Mark(Item.Moment.WORK_STARTED, 0),
+                new Fault("pause-service", "pause <app>", 5 * second, 10 * second, true, "seen"),
+                new Item.Mark(Item.Moment.WORK_ENDED, 20 * second)));
+
+    assertThat(Timeline.of("a run", history, new Findings().verdict()))
+        .contains("0 to 20.0 s", "<td>pause &lt;app&gt;</td><td>5.0 s</td><td>10.0 s</td>")
+        .contains("x=\"690\" y=\"0\" width=\"600\"");
   }
 
   @Test
@@ -56,7 +78,7 @@ class ReportDirectoryTest {
 
     assertThat(totals.toString())
         .contains("| fault | etcd, times | keelson, times |")
-        .containsPattern("\\| `" + kind + "` \\| (\\d+) \\| \\1 \\| (.+) \\| \\2 \\|")
-        .contains("not injected with etcd: `hang-disk`: it cannot");
+        .containsPattern("\\| " + kind + " \\| (\\d+) \\| \\1 \\| (.+) \\| \\2 \\|")
+        .contains("not injected with etcd: hang-disk: it cannot");
   }
 }

@@ -1,0 +1,59 @@
+package dev.keelson.chaos.compose;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps faults in effect for a while. A signal, such as Ctrl-C, ends the wait, and delays the exit
+ * of the process until the holder is closed, so that the command can heal its faults.
+ */
+final class Holder implements AutoCloseable {
+  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final ActiveFaults faults;
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private final Semaphore closed = new Semaphore(0);
+
+  Holder(ActiveFaults faults) {
+    this.faults = faults;
+    Runnable hook =
+        () -> {
+          stop();
+          closed.acquireUninterruptibly();
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(hook, "heal-before-exit"));
+  }
+
+  void stop() {
+    stopped.countDown();
+  }
+
+  /** Waits, and restores the rules of containers that restart. False if it has been stopped. */
+  boolean hold(Duration duration) {
+    long end = System.nanoTime() + duration.toNanos();
+    List<Container> known = faults.project().containers();
+    try {
+      while (!stopped.await(Math.min(CHECK_NANOS, end - System.nanoTime()), TimeUnit.NANOSECONDS)) {
+        if (end - System.nanoTime() <= 0) {
+          return true;
+        }
+        List<Container> current = faults.project().containers();
+        if (!current.equals(known)) {
+          known = current;
+          var _ = faults.refresh();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return false;
+  }
+
+  @Override
+  public void close() {
+    closed.release();
+  }
+}
