@@ -38,7 +38,7 @@ classes_of_group() {
   local class group
   for class in $(test_classes); do
     case $class in
-      */ComposeScenarioTest.java) group=compose ;;
+      */ComposeScenarioTest.java | */ComposeFaultsTest.java) group=compose ;;
       server/* | integrations/*) group=server ;;
       cli/* | client/* | examples/*) group=clients ;;
       chaos-tests/* | tools/system-tests/*/processes/*) group=members ;;

@@ -2,7 +2,7 @@
 # Chooses test classes and shards. Sourced by .ci/run.
 
 # These need containers or a bare system, and run in shards of their own.
-container_tests=(ComposeTest GuideTest KeelsonContainerTest ServiceConnectionTest)
+container_tests=(ComposeTest ComposeFaultsTest ComposeTutorialTest GuideTest KeelsonContainerTest ServiceConnectionTest)
 package_tests=(DistributionPackageTest)
 
 test_classes() {
@@ -21,7 +21,7 @@ classes_using() {
   test_classes | xargs -r grep -lE "$1${helpers:+|\\b($helpers)\\b}" || true
 }
 
-randomized_classes() { classes_using 'Seeds\.(of|one|sample)\(' | grep -v /ComposeScenarioTest; }
+randomized_classes() { classes_using 'Seeds\.(of|one|sample)\(' | grep -vE '/Compose(Scenario|Faults)Test'; }
 
 # The classes that do more in the extended tier.
 extended_classes() {
@@ -68,7 +68,8 @@ shards_of_changed_paths() {
   ! has_changed "$1" common/console || echo console-extended
   ! has_changed "$1" deploy/helm cli/src/main/java/dev/keelson/cli/pod || echo helm
   ! has_changed "$1" deploy/package deploy/package.sh cli/src/main/dist || echo packages
-  ! has_changed "$1" Dockerfile 'docker-compose*' deploy/compose.sh integrations/testcontainers || echo containers
+  ! has_changed "$1" Dockerfile 'docker-compose*' deploy/compose.sh integrations/testcontainers \
+    compose-chaos deploy/chaos examples/fencing chaos-tests/src/main || echo containers
   ! has_changed "$1" examples/outside integrations/spring-boot-starter || echo libraries
   ! has_changed "$1" tools/native || printf '%s\n' native-{build,commands,members}
 }

@@ -45,10 +45,7 @@ shard() {
       step 'all projects that use the libraries' all_projects
       step 'API compatibility with all releases' "$scripts/api-compatibility.sh" --all
       ;;
-    containers)
-      step 'container tests' with_docker java_tests extended extended "$(IFS=, && echo "${container_tests[*]:?}")" \
-        -Dkeelson.compose=true
-      ;;
+    containers) step 'container tests' with_docker run_container_tests ;;
     packages) step 'packages on bare systems' installed_packages ;;
     debian-12) step 'README on a bare Debian 12, with all quick tests' "$scripts/source-test.sh" --all-tests bookworm ;;
     debian-13) step 'README on a bare Debian 13' "$scripts/source-test.sh" trixie ;;
@@ -164,6 +161,11 @@ older_java() {
   testing_all_modules maven test -Dbuilt -pl client -am '-Dtest.groups=none() & any()' "-Dolder.java=$java" &&
     java_tests extended safety 'KeelsonMatrixTest,KeelsonAdapterMatrixTest' -pl :keelson-spring-boot-starter -am \
       "-Djvm=$java" '-Dtest.jvm.args=-Xmx512m -XX:+UseSerialGC' -Djunit.jupiter.extensions.autodetection.enabled=false
+}
+
+run_container_tests() {
+  deploy/compose.sh images plugin &&
+    java_tests extended 'extended | safety' "$(IFS=, && echo "${container_tests[*]:?}")" -Dkeelson.compose=true
 }
 
 # The daemon needs privileges that many containers lack. It is stopped only if it was started here.

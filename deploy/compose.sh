@@ -14,6 +14,7 @@ deploy/compose.sh [step ...]     default: install daemon images up smoke down
   tree       only download the Debian system for `base`, which needs no daemon
   base       create the base images, if missing: Debian, and Debian with this machine's JDK 25
   images     build Keelson if necessary, then its image
+  plugin     install `docker compose` 2 from conda-forge, for DOCKER_CONFIG=.keelson/compose
   prometheus build an image with Debian's Prometheus, for `up`
   up         start three members and wait until they are healthy; KEELSON_MONITORING=1 adds Prometheus
   smoke      test writes, reads, failover and a restart with etcdctl
@@ -156,6 +157,14 @@ images() {
   compose build --quiet m1
 }
 
+plugin() {
+  local place=$root/.keelson/compose
+  [ ! -e "$place/cli-plugins/docker-compose" ] || return 0
+  micromamba create -y -q -p "$place" --override-channels -c conda-forge 'docker-compose=2'
+  mkdir -p "$place/cli-plugins"
+  ln -s ../bin/docker-compose "$place/cli-plugins/"
+}
+
 prometheus() {
   base
   printf '%s\n' 'FROM keelson-base:local' \
@@ -276,7 +285,7 @@ down() { compose down -v --remove-orphans; }
 [ $# -gt 0 ] || set -- install daemon images up smoke down
 for step in "$@"; do
   case $step in
-    install | daemon | tree | base | images | prometheus | up | smoke | down | stop) "$step" ;;
+    install | daemon | tree | base | images | plugin | prometheus | up | smoke | down | stop) "$step" ;;
     -h | --help | help) usage ;;
     *) usage >&2 && fail "unknown step '$step'" ;;
   esac

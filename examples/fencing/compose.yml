@@ -2,7 +2,6 @@
 # ledger to which the leader writes. See docs/tutorials/split-brain.md.
 
 x-example: &example
-  image: keelson-fencing:local
   build:
     # Relative to the first Compose file.
     context: examples

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 
 /**
  * The network of a project under its active faults. Both ends of a cut drop its packets, so the cut
@@ -21,6 +22,8 @@ record Network(Project project, List<Injection> active) {
   private static final int PROBES = 16;
   private static final Duration NO_REPLY = Duration.ofMillis(300);
   private static final Duration REPLY = Duration.ofSeconds(2);
+  // A restarted container can have a new MAC address, which the others learn within 10 s.
+  private static final int PINGS = 6;
 
   /** Sets the rules of a container to those of the active faults, and removes all others. */
   void apply(Container container) {
@@ -78,8 +81,7 @@ record Network(Project project, List<Injection> active) {
         route ->
             !has(Effect.DROP, route)
                 && !has(Effect.SLOW, route)
-                && route.ping(REPLY).isEmpty()
-                && route.ping(REPLY).isEmpty();
+                && IntStream.range(0, PINGS).allMatch(_ -> route.ping(REPLY).isEmpty());
     return find(healed, isBroken).map(route -> describe(route, "gets no reply to a ping from"));
   }
 

@@ -128,7 +128,7 @@ class TutorialsTest {
     page.assertCovered();
   }
 
-  private static List<Command> exitingWith(int code, List<Command> block) {
+  static List<Command> exitingWith(int code, List<Command> block) {
     return block.stream()
         .map(each -> new Command(each.text() + " && exit 1; test $? = " + code, each.output()))
         .toList();
