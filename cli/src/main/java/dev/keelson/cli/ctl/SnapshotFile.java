@@ -1,6 +1,7 @@
 package dev.keelson.cli.ctl;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.machine.disk.StoredFiles;
 import dev.keelson.machine.work.ThreadPool;
 import java.io.Closeable;
 import java.io.IOException;
@@ -165,6 +166,12 @@ final class SnapshotFile implements Closeable {
         directory.force(true);
       } catch (IOException e) {
         // Some network file systems refuse it. The file is synced, and etcdctl syncs nothing else.
+        if (!StoredFiles.isRefusedSync(e)) {
+          throw new IOException(
+              "could not sync %s (%s): a crash may lose %s"
+                  .formatted(folder, e.getMessage(), target),
+              e);
+        }
       }
     }
   }

@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +84,21 @@ public final class StoredFiles {
   /** Supplements a probe of the free space, which does not show the quota of a user. */
   public static boolean namesLackOfSpace(IOException failure) {
     return NO_SPACE.matcher(String.valueOf(failure.getMessage())).find();
+  }
+
+  /**
+   * Whether a directory could not be synced because its file system does not support that (EINVAL),
+   * or because it may not be opened. Syncing /dev/null yields the local text of EINVAL.
+   */
+  public static boolean isRefusedSync(IOException failure) {
+    try (var probe = FileChannel.open(Path.of("/dev/null"))) {
+      probe.force(true);
+    } catch (IOException unsupported) {
+      if (Objects.equals(failure.getMessage(), unsupported.getMessage())) {
+        return true;
+      }
+    }
+    return failure instanceof AccessDeniedException;
   }
 
   /** By statfs: a FileStore is looked up among the mounts, and a chroot may show none for it. */

@@ -56,15 +56,27 @@ class HostLimitsTest {
         2,
         cluster -> {
           flush(cluster.member(0));
-          var save =
-              new ArrayList<>(host.program("REFUSE_OPTIONAL_CALLS=1 NO_DIRECTORY_SYNC=1").java());
-          save.addAll(List.of("--endpoints=" + cluster.member(0).endpoint(), "--dial-timeout=60s"));
-          save.addAll(List.of("snapshot", "save", scratch.resolve("snapshot").toString()));
-          try (var command = new TestProcess(save, Map.of(), scratch.resolve("output"))) {
-            command.start();
-            assertThat(command.awaitExit()).as(command.logTail()).isZero();
-          }
+          assertSave(cluster.member(0), "REFUSE_OPTIONAL_CALLS=1 NO_DIRECTORY_SYNC=1", 0);
         });
+  }
+
+  @Test
+  void snapshotSaveReportsAnIoErrorOfTheDirectorySync() {
+    Clusters.with(
+        host.program(""),
+        1,
+        cluster -> assertSave(cluster.member(0), "FAILING_DIRECTORY_SYNC=1", 5));
+  }
+
+  private void assertSave(MemberProcess member, String variables, int exitCode) {
+    var save = new ArrayList<>(host.program(variables).java());
+    save.addAll(List.of("--endpoints=" + member.endpoint(), "--dial-timeout=60s"));
+    save.addAll(List.of("snapshot", "save", scratch.resolve("snapshot").toString()));
+    try (var command = new TestProcess(save, Map.of(), scratch.resolve("output"))) {
+      command.start();
+      assertThat(command.awaitExit()).as(command.logTail()).isEqualTo(exitCode);
+    }
+    assertThat(scratch.resolve("snapshot")).isNotEmptyFile();
   }
 
   private static void flush(MemberProcess member) {

@@ -17,6 +17,7 @@ import java.nio.file.Path;
  *   <li>{@code LIKE_GVISOR}: {@code sync_file_range} refuses the same flags as in gVisor.
  *   <li>{@code REFUSE_OPTIONAL_CALLS}: optional system calls and socket options fail.
  *   <li>{@code NO_DIRECTORY_SYNC}: {@code fsync} refuses directories.
+ *   <li>{@code FAILING_DIRECTORY_SYNC}: {@code fsync} of a directory fails with an I/O error.
  * </ul>
  */
 final class LimitedHost {
@@ -63,6 +64,7 @@ final class LimitedHost {
         struct stat status;
         int is_directory = !fstat(file, &status) && S_ISDIR(status.st_mode);
         if (getenv("NO_DIRECTORY_SYNC") && is_directory) return errno = EINVAL, -1;
+        if (getenv("FAILING_DIRECTORY_SYNC") && is_directory) return errno = EIO, -1;
         return syscall(SYS_fsync, file);
       }
 
