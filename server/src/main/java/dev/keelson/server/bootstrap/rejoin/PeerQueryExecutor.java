@@ -5,10 +5,14 @@ import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
 import dev.keelson.server.replication.replica.MemberFailure;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs blocking queries to peers for threads that must not block ("keelson-peer-query"). Most
@@ -17,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerQueryExecutor implements Executor, AutoCloseable {
   private static final String WORKER = "keelson-peer-query";
+  private static final long MAX_RETRY_SECONDS = 16;
+  private static final Logger log = LoggerFactory.getLogger(PeerQueryExecutor.class);
 
   private final Workers workers;
   private final MemberFailure failure;
@@ -38,14 +44,24 @@ public final class PeerQueryExecutor implements Executor, AutoCloseable {
     }
     tasks.add(task);
     if (worker == null) {
-      worker = workers.worker(WORKER);
-      try {
-        worker.start(new Rounds());
-      } catch (RejectedExecutionException e) {
-        failure.memberFailed(WORKER, e); // callers do not ask again while their task is pending
-      }
+      start(1);
     } else {
       worker.wake();
+    }
+  }
+
+  /** Retries without a new task, because callers do not ask again while theirs is pending. */
+  private synchronized void start(long retrySeconds) {
+    if (closed) {
+      return;
+    }
+    worker = workers.worker(WORKER);
+    try {
+      worker.start(new Rounds());
+    } catch (RejectedExecutionException e) {
+      log.warn("failed to query a peer, retrying in {} s: {}", retrySeconds, e.getMessage());
+      CompletableFuture.delayedExecutor(retrySeconds, TimeUnit.SECONDS, Runnable::run)
+          .execute(() -> start(Math.min(2 * retrySeconds, MAX_RETRY_SECONDS)));
     }
   }
 
