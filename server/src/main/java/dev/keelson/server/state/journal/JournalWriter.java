@@ -42,12 +42,15 @@ public final class JournalWriter {
   private boolean pageChanged;
   private boolean headChanged;
   private int trimmedPages;
-  private boolean mayTrim = true;
+
+  /** Above the limit after a failed read, because each attempt on a bad disk delays writes. */
+  private long trimAboveBytes;
 
   /** Continues the journal of a store that has no open batch. */
   public JournalWriter(MvccStore store, long maxBytes) {
     this.store = store;
     this.maxBytes = maxBytes;
+    this.trimAboveBytes = maxBytes;
     this.head = Journal.headOf(store.notes()).toBuilder();
     this.committedPage = head.getLastPage();
     this.page = JournalPage.read(store.notes(), committedPage);
@@ -93,12 +96,13 @@ public final class JournalWriter {
   /** Adds the new notes to the open batch, and trims the oldest. Called before each commit. */
   public void seal() {
     writePage();
-    if (head.getBytes() > maxBytes && mayTrim) {
+    if (head.getBytes() > trimAboveBytes) {
       try {
         trim();
+        trimAboveBytes = maxBytes;
       } catch (EngineException e) { // no write needs these pages, and the scrub reports the file
-        log.warn("stopped trimming the journal of revisions: {}", e.getMessage());
-        mayTrim = false;
+        log.warn("failed to trim the journal of revisions, retrying later: {}", e.getMessage());
+        trimAboveBytes = head.getBytes() + Math.max(maxBytes / 16, MAX_TRIM_MARGIN_BYTES);
       }
     }
     if (headChanged) {

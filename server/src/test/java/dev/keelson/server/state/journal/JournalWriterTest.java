@@ -23,6 +23,19 @@ class JournalWriterTest {
   @Test
   @Tag("DK-repair")
   void unreadableOldPageStopsNoWrite() {
+    assertThat(oldestNoteAfter(3, Integer.MAX_VALUE)).isEqualTo(2);
+    assertThat(failedReads).isOne();
+  }
+
+  @Test
+  @Tag("DK-repair")
+  void trimmingResumesAfterAFailedRead() {
+    assertThat(oldestNoteAfter(200, 1)).isGreaterThan(190L * JournalPage.REVISIONS);
+    assertThat(failedReads).isOne();
+  }
+
+  /** Writes these pages while the first reads of the trimming fail, and returns a revision. */
+  private long oldestNoteAfter(int pages, int failures) {
     var sound = MemoryEngine.open(new SimulatedDisk(1), Path.of("/store"));
     var isCorrupt = new AtomicBoolean();
     var engine =
@@ -31,7 +44,9 @@ class JournalWriterTest {
                 KvEngine.class.getClassLoader(),
                 new Class<?>[] {KvEngine.class},
                 (_, method, arguments) -> {
-                  if (isCorrupt.get() && method.getName().equals("iterate")) {
+                  if (isCorrupt.get()
+                      && failedReads < failures
+                      && method.getName().equals("iterate")) {
                     failedReads++;
                     throw EngineException.damaged("block checksum mismatch");
                   }
@@ -39,7 +54,7 @@ class JournalWriterTest {
                 });
     try (var store = MvccStore.open(engine, MvccConfig.defaults())) {
       var writer = new JournalWriter(store, 100);
-      for (int index = 1; index <= 3 * JournalPage.REVISIONS; index++) {
+      for (int index = 1; index <= pages * JournalPage.REVISIONS; index++) {
         long before = store.pendingRevision();
         var txn = store.begin();
         txn.put(Bytes.wrap(new byte[] {1}), Bytes.EMPTY, 0);
@@ -50,8 +65,9 @@ class JournalWriterTest {
         isCorrupt.set(false);
         store.commitBatch(new LogPosition(1, index));
       }
+      try (var view = store.openView()) {
+        return Journal.of(view).oldest().orElseThrow().revision();
+      }
     }
-
-    assertThat(failedReads).isOne();
   }
 }
