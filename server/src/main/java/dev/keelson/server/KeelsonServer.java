@@ -127,6 +127,7 @@ public final class KeelsonServer implements AutoCloseable {
     var workers = new WatchedWorkers(machine.workers());
     // Starts the JDK's thread for timeouts, which might not start later.
     var unused = new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MILLISECONDS);
+    PeerTransportSettings.logSource(config);
     var audit = openAuditLog();
     var certificates = watchCertificates(workers);
     var environment =

@@ -2,10 +2,15 @@ package dev.keelson.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
 import java.net.InetAddress;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** What the transport is told is what the flags say. */
 class TransportFlagsTest {
@@ -43,5 +48,29 @@ class TransportFlagsTest {
         .map(InetAddress::getHostAddress)
         .contains("192.0.2.7");
     assertThat(PeerTransportSettings.of(ServerConfig.of(urls)).origin().source()).isEmpty();
+  }
+
+  @Test
+  void featureGateWarnsIfNoUrlHasASuitableAddress() throws ConfigException {
+    String urls = "--initial-advertise-peer-urls=http://m1.test:2380";
+    String gate = "--feature-gates=SetMemberLocalAddr=true";
+    var logger = (Logger) LoggerFactory.getLogger(PeerTransportSettings.class);
+    var lines = new ListAppender<ILoggingEvent>();
+    lines.start();
+    logger.addAppender(lines);
+    try {
+      PeerTransportSettings.logSource(ServerConfig.of(urls));
+      PeerTransportSettings.logSource(ServerConfig.of(urls + ",http://192.0.2.7:2380", gate));
+      PeerTransportSettings.logSource(ServerConfig.of(urls, gate));
+    } finally {
+      logger.detachAppender(lines);
+    }
+
+    assertThat(lines.list)
+        .filteredOn(line -> line.getLevel().equals(Level.WARN))
+        .map(ILoggingEvent::getFormattedMessage)
+        .singleElement()
+        .asString()
+        .contains("SetMemberLocalAddr has no effect", "[http://m1.test:2380]");
   }
 }
