@@ -5,7 +5,6 @@ import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.datadir.CorruptionMarker;
 import dev.keelson.server.health.Condition;
 import dev.keelson.server.health.MemberHealth;
-import dev.keelson.server.health.StorageError;
 import dev.keelson.server.replication.replica.ApplyStage;
 import dev.keelson.server.replication.replica.ReplicaInbox;
 import dev.keelson.server.replication.snapshot.FetchedStore;
@@ -19,7 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +32,6 @@ public final class StoreRepair implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StoreRepair.class);
   private static final long POLL_NANOS = 20_000_000;
   private static final long MAX_BACKOFF_NANOS = 60_000_000_000L;
-  private static final long RECURS_NANOS = 600_000_000_000L;
 
   /** The WAL reaches a peer's store within moments, unless it needs the leader's snapshot. */
   private static final int MAX_POLLS_FOR_WAL = 250;
@@ -53,9 +50,7 @@ public final class StoreRepair implements AutoCloseable {
 
   private long reportedNanos;
   private final Deque<EngineFile> unverified = new ArrayDeque<>();
-
-  /** When a verification last refuted a checksum error. */
-  private OptionalLong refutedNanos = OptionalLong.empty();
+  private final RefutedErrors refuted = new RefutedErrors();
 
   private @Nullable FetchedStore fetched;
   private int pollsForWal;
@@ -96,7 +91,7 @@ public final class StoreRepair implements AutoCloseable {
           "replaced the store with that of a peer, and kept the member ID: {}; check the disk",
           cause.getMessage());
       completed.increment();
-      refutedNanos = OptionalLong.empty();
+      refuted.clear();
       return end();
     }
     return verify(cause);
@@ -131,18 +126,11 @@ public final class StoreRepair implements AutoCloseable {
     if (verdict == Suspicion.Verdict.INTACT && !unverified.isEmpty()) {
       return 0;
     }
-    // Checksums do not show every kind of corruption, but a read that keeps failing does.
-    long now = context.clock().nanoTime();
-    boolean isCorrupt = StorageError.of(cause) == StorageError.CORRUPT;
-    boolean recurs =
-        isCorrupt
-            && refutedNanos.isPresent()
-            && reportedNanos - refutedNanos.getAsLong() < RECURS_NANOS;
-    if (verdict == Suspicion.Verdict.CORRUPT || recurs) {
+    if (verdict == Suspicion.Verdict.CORRUPT
+        || refuted.condemnsOrRecords(cause, reportedNanos, context.clock().nanoTime())) {
       health.setCorrupt(true);
       return fetch(cause);
     }
-    refutedNanos = isCorrupt ? OptionalLong.of(now) : refutedNanos;
     log.warn("the store has passed verification after a failed read; check the disk");
     return end();
   }
