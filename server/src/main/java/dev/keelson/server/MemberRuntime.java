@@ -79,7 +79,9 @@ public final class MemberRuntime implements AutoCloseable {
     this.transport = environment.network().apply(identity(), storage.peerIncarnations());
     closeStack.add(transport);
     this.survey = new PeerSurvey(identity().memberId(), store().members()::table, transport);
-    this.writePath = new WritePath(config, environment, storage, transport, health, closeStack);
+    this.writePath =
+        new WritePath(
+            config, environment, storage, transport, health, corruption::doubtsStore, closeStack);
     this.membership =
         new MembershipTasks(
             config, environment.startup(), storage, transport, replica(), closeStack);

@@ -43,6 +43,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,6 +82,7 @@ final class WritePath {
       MemberStorage storage,
       MemberTransport transport,
       MemberHealth health,
+      BooleanSupplier doubtsStore,
       CloseStack closeStack)
       throws StartException {
     this.config = config;
@@ -120,7 +122,7 @@ final class WritePath {
         new TimestampingReplica(inbox, machine.epochMillis(), store.members()::table, transport);
     var volumes = volumes();
     this.walDiskBytes = volumes.getLast().totalBytes();
-    this.space = spaceGuard(volumes.getFirst().totalBytes());
+    this.space = spaceGuard(volumes.getFirst().totalBytes(), doubtsStore);
     this.leases = leaseLoop(limits);
   }
 
@@ -161,7 +163,7 @@ final class WritePath {
     }
   }
 
-  private SpaceGuard spaceGuard(long diskBytes) {
+  private SpaceGuard spaceGuard(long diskBytes, BooleanSupplier doubtsStore) {
     long configured = config.limits().quotaBackendBytes();
     var rule = QuotaRule.of(configured, diskBytes);
     if (configured == 0 && diskBytes == 0) {
@@ -173,10 +175,20 @@ final class WritePath {
       log.info("storage quota bytes={} disk={}", rule.reportedBytes(), diskBytes);
     }
     var health = inbox.memberHealth();
-    // A corrupt member may be unable to free compacted data. The others enforce the quota.
-    LongSupplier stored = () -> health.isCorrupt() ? 0 : store.current().storedBytes();
+    LongSupplier stored =
+        () -> doubtsStore.getAsBoolean() && !countsInDoubt() ? 0 : store.current().storedBytes();
     return new SpaceGuard(
         self, rule, stored, store.alarms()::raised, inbox, health, this::speaksFor);
+  }
+
+  /**
+   * After a failed read, a member may count data that it cannot free, and its alarm would stop all
+   * writes. So its peers enforce the quota, and the only member does while its compactions finish.
+   */
+  private boolean countsInDoubt() {
+    var compactor = store.current().compactor();
+    return store.members().table().members().size() == 1
+        && compactor.finishedRevision() >= compactor.scheduledRevision();
   }
 
   /** Whether this member leads, and that one was removed or is not connected. */

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.AlarmRequest;
+import dev.keelson.api.etcdserverpb.AlarmType;
 import dev.keelson.api.etcdserverpb.DefragmentRequest;
 import dev.keelson.api.etcdserverpb.HashKVRequest;
 import dev.keelson.api.etcdserverpb.HashRequest;
@@ -16,6 +18,7 @@ import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.api.etcdserverpb.WatchGrpc;
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.machine.work.ForwardingRound;
 import dev.keelson.server.Machine;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
@@ -29,6 +32,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -63,7 +67,7 @@ class CorruptMemberScenarioTest {
         cluster.client(leader).compact(cluster.client(corrupt).put("k", "v".repeat(100_000)));
       }
       cluster.stop(corrupt);
-      cluster.start(corrupt); // resumes the compaction
+      restartAndPutBeforeVerification(cluster, corrupt); // resumes the compaction
       assertVotesAfter(() -> assertCompactionFails(cluster, corrupt), cluster, corrupt, leader);
 
       assertRepair(cluster, corrupt, leader);
@@ -81,6 +85,60 @@ class CorruptMemberScenarioTest {
       assertVotesAfter(() -> assertMaintenanceFails(cluster, corrupt), cluster, corrupt, leader);
       assertRepair(cluster, corrupt, leader);
     }
+  }
+
+  @Test
+  @Tag("Q2")
+  void onlyMemberEnforcesTheQuotaUntilACompactionFails() throws Exception {
+    try (var cluster =
+        StoreDamage.cluster(directory, 1, "--quota-backend-bytes=2000000").startAll()) {
+      var client = cluster.client(0);
+      StoreDamage.fill(cluster, 0);
+      StoreDamage.corruptValues(cluster.home(0), 50_000);
+      var calls = MaintenanceGrpc.newBlockingStub(client.connection());
+      assertThatThrownBy(() -> calls.hashKV(HashKVRequest.getDefaultInstance()))
+          .hasMessageContaining(EtcdError.MEMBER_CORRUPT.message());
+      StoreDamage.awaitCorrupt(cluster, 0);
+
+      assertThatThrownBy(
+              () -> IntStream.range(0, 25).forEach(_ -> client.put("k", "v".repeat(100_000))))
+          .hasMessageContaining("database space exceeded");
+
+      long revision = client.range("k", true).getHeader().getRevision();
+      assertThatThrownBy(() -> client.compact(revision))
+          .hasMessageContaining("physical compaction failed");
+      var _ =
+          calls.alarm(
+              AlarmRequest.newBuilder()
+                  .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                  .setMemberID(cluster.server(0).status().id())
+                  .setAlarm(AlarmType.NOSPACE)
+                  .build());
+      assertThat(client.put("k", "v".repeat(200_000))).isPositive();
+    }
+  }
+
+  private static void restartAndPutBeforeVerification(TestCluster cluster, int member)
+      throws StartException {
+    var verifies = new AtomicBoolean();
+    var own = Machine.own(cluster.config(member));
+    var workers =
+        own.workers()
+            .wrapping(
+                (name, round) ->
+                    new ForwardingRound(round) {
+                      @Override
+                      public long run() {
+                        return verifies.get() || !name.equals(CorruptionWatch.WORKER)
+                            ? super.run()
+                            : CorruptionWatch.PAUSE_NANOS;
+                      }
+                    });
+    cluster.start(
+        member,
+        new Machine(own.tuning(), workers, own.disk(), own.engines(), own.space(), own.peers()));
+    assertThat(cluster.client(member).put("k", "v")).isPositive();
+    verifies.set(true);
   }
 
   private void assertRepair(TestCluster cluster, int corrupt, int leader) {
