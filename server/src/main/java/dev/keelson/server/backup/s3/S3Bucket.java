@@ -26,6 +26,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /** A bucket for backups. Objects are never changed: each part of the changes is one of its own. */
@@ -43,6 +44,8 @@ public final class S3Bucket implements BackupPlace {
       Pattern.compile("(?i)Quota_?(Limit)?(Exceeded|Reached)|StorageFull|InsufficientCapacity");
 
   private static final int INSUFFICIENT_STORAGE = 507;
+  private static final List<Integer> QUOTA_STATUSES = List.of(400, 403);
+  private static final String PROBE = "quota-probe";
 
   private final BackupLocation.Bucket bucket;
   private final Supplier<S3Client> connect;
@@ -119,6 +122,37 @@ public final class S3Bucket implements BackupPlace {
     }
   }
 
+  /**
+   * Runs an upload. If the server refuses it before its body, the error code is lost. An empty
+   * object then either gets that code, or shows that the size was the reason.
+   */
+  private <T> T upload(String name, Call<T> upload) throws IOException {
+    return call(
+        name,
+        client -> {
+          try {
+            return upload.on(client);
+          } catch (AwsServiceException e) {
+            if (!code(e).isEmpty() || !QUOTA_STATUSES.contains(e.statusCode())) {
+              throw e;
+            }
+            var unused = put(client, PROBE, new byte[0]);
+            delete(PROBE);
+            throw new FullException(
+                "%s%s: the bucket has reached its quota: it refuses the upload with status %d, but"
+                        .formatted(this, name, e.statusCode())
+                    + " accepts an empty object");
+          }
+        });
+  }
+
+  private PutObjectResponse put(S3Client client, String name, byte[] content) {
+    return client.putObject(
+        request ->
+            request.bucket(bucket.name()).key(key(name)).contentMD5(Md5Utils.md5AsBase64(content)),
+        RequestBody.fromBytes(content));
+  }
+
   private synchronized S3Client enter() {
     depth++;
     if (connected.isEmpty()) {
@@ -189,7 +223,7 @@ public final class S3Bucket implements BackupPlace {
     abortAbandonedUploads();
     unsettled = name;
     long sum =
-        call(
+        upload(
             name,
             client -> {
               try (var upload =
@@ -259,17 +293,7 @@ public final class S3Bucket implements BackupPlace {
 
   @Override
   public void append(String name, byte[] part) throws IOException {
-    var unused =
-        call(
-            name,
-            client ->
-                client.putObject(
-                    request ->
-                        request
-                            .bucket(bucket.name())
-                            .key(key(name))
-                            .contentMD5(Md5Utils.md5AsBase64(part)),
-                    RequestBody.fromBytes(part)));
+    var unused = upload(name, client -> put(client, name, part));
   }
 
   @Override

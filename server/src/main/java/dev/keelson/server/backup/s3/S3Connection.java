@@ -17,6 +17,12 @@ public final class S3Connection {
   /** Sockets have no timeout for writing, and a server may send one byte a minute. */
   private static final Duration LONGEST_REQUEST = Duration.ofMinutes(5);
 
+  /**
+   * A larger body waits for "100 Continue", because a server that refuses it breaks the connection.
+   * A smaller one does not, because the JDK drops the body of an error that arrives instead.
+   */
+  private static final long EXPECT_CONTINUE_BYTES = 64 << 10;
+
   private S3Connection() {}
 
   /** Connects by the environment of this process. */
@@ -50,10 +56,7 @@ public final class S3Connection {
     return builder.build();
   }
 
-  /**
-   * Many servers support neither chunked uploads nor the newer checksums. The JDK drops the body of
-   * an error that arrives instead of "100 Continue", and with it the error code.
-   */
+  /** Many servers support neither chunked uploads nor the newer checksums. */
   static S3ClientBuilder prepared(Consumer<ClientOverrideConfiguration.Builder> profile) {
     return S3Client.builder()
         .overrideConfiguration(
@@ -63,7 +66,10 @@ public final class S3Connection {
                         .apiCallAttemptTimeout(LONGEST_REQUEST)
                         .addExecutionInterceptor(new XmlLimit())))
         .serviceConfiguration(
-            service -> service.chunkedEncodingEnabled(false).expectContinueEnabled(false))
+            service ->
+                service
+                    .chunkedEncodingEnabled(false)
+                    .expectContinueThresholdInBytes(EXPECT_CONTINUE_BYTES))
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
   }

@@ -207,11 +207,30 @@ class S3BucketTest {
   void errorIsClassifiedByItsCode(int status, String code, boolean full) {
     server.refuse(status, code);
 
-    assertThatThrownBy(() -> bucket.append("x", new byte[2 << 20]))
+    assertThatThrownBy(() -> bucket.append("x", new byte[1]))
         .isExactlyInstanceOf(full ? BackupPlace.FullException.class : IOException.class)
         .hasMessageStartingWith("s3://backups/a/b/x: " + code)
         .hasMessageNotContaining("secret");
     assertThat(server.lastHeader("Expect")).isEqualTo("null");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void refusalWithoutACodeIsExplainedByAnEmptyUpload(boolean denied) {
+    server.fault =
+        call -> {
+          if (call.getRequestHeaders().containsKey("Expect")) {
+            call.sendResponseHeaders(403, -1);
+            return true;
+          }
+          return false;
+        };
+    server.refuse(denied ? 403 : 0, "AccessDenied");
+
+    assertThatThrownBy(() -> bucket.append("x", new byte[1 << 20]))
+        .isExactlyInstanceOf(denied ? IOException.class : BackupPlace.FullException.class)
+        .hasMessageContaining(denied ? "AccessDenied" : "quota");
+    assertThat(server.objects()).isEmpty();
   }
 
   @ParameterizedTest

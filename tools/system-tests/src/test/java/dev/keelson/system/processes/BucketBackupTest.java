@@ -1,6 +1,7 @@
 package dev.keelson.system.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.keelson.client.KeelsonClient;
@@ -12,6 +13,7 @@ import dev.keelson.member.testing.MemberSpec;
 import dev.keelson.member.testing.Program;
 import dev.keelson.member.testing.TestProcess;
 import dev.keelson.server.backup.BackupPlace;
+import dev.keelson.server.backup.BackupPlace.Stored;
 import dev.keelson.server.backup.OperatorModel;
 import dev.keelson.server.backup.s3.LoopbackClient;
 import dev.keelson.server.backup.s3.S3Bucket;
@@ -21,11 +23,12 @@ import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -119,19 +122,79 @@ class BucketBackupTest {
     try (var port = ReservedPort.any();
         var server = server(minio, port, root)) {
       server.start();
-      Function<Identities, BackupPlace> bucket =
-          keys ->
-              new S3Bucket(
-                  BackupLocation.Bucket.parse(PLACE).orElseThrow(),
-                  () -> LoopbackClient.of("http://127.0.0.1:" + port.number(), KEY, SECRET),
-                  keys);
-      try (var place = bucket.apply(Identities.NONE)) {
+      try (var place = bucket(port, Identities.NONE)) {
         await().atMost(Clusters.PATIENCE).ignoreExceptions().until(() -> place.list("").isEmpty());
       }
 
-      assertThat(new OperatorModel(seed, root, bucket).run(50).keySet())
+      assertThat(new OperatorModel(seed, root, keys -> bucket(port, keys)).run(50).keySet())
           .containsAnyOf("timelines", "reported problems");
     }
+  }
+
+  /** Takes about three minutes, because the shortest interval is one. */
+  @Test
+  @Tag("extended")
+  void memberDeletesExpiredBackupsFromABucketAtItsQuota() throws IOException {
+    Path minio = External.needsMinio();
+    var flags =
+        List.of(
+            "--backup-dir=" + PLACE,
+            "--backup-interval=1m",
+            "--backup-keep=1",
+            "--backup-retention=1m");
+    try (var port = ReservedPort.any();
+        var layout = ClusterLayout.of(1, flags);
+        var server = server(minio, port, layout.root());
+        var place = bucket(port, Identities.NONE)) {
+      server.start();
+      await().atMost(Clusters.PATIENCE).ignoreExceptions().until(() -> place.list("").isEmpty());
+      // MinIO responds before it has read the body, so the size matters.
+      setQuota(port, 10);
+      for (int bytes : List.of(100, 1 << 20, 8 << 20, 30 << 20)) {
+        assertThatThrownBy(() -> place.append("probe", new byte[bytes]))
+            .as("%d bytes", bytes)
+            .isInstanceOf(BackupPlace.FullException.class);
+      }
+      setQuota(port, 1 << 30);
+
+      MemberSpec spec = layout.members().getFirst();
+      Path log = layout.root().resolve("member.log");
+      try (var member = new MemberProcess(program, spec, variables(port), log)) {
+        member.start();
+        member.awaitServing();
+        try (var client = KeelsonClient.connect(spec.endpoint())) {
+          for (int i = 0; i < 9; i++) {
+            var _ = client.kv().put("k" + i, "v".repeat(1_000_000));
+            var _ = run(layout, port, "backup", "--endpoints=" + spec.endpoint());
+          }
+        }
+        setQuota(port, place.list("").stream().mapToLong(Stored::bytes).sum() + 20_000);
+
+        await()
+            .atMost(Duration.ofMinutes(5))
+            .untilAsserted(
+                () ->
+                    assertThat(member.logText())
+                        .containsSubsequence(
+                            "FullException", "deleted a backup file", "backup written"));
+        assertThat(command(layout, port, "status", "-w=json")).contains("\"lastRevision\":10");
+      }
+    }
+  }
+
+  private static BackupPlace bucket(ReservedPort port, Identities keys) {
+    return new S3Bucket(
+        BackupLocation.Bucket.parse(PLACE).orElseThrow(),
+        () -> LoopbackClient.of("http://127.0.0.1:" + port.number(), KEY, SECRET),
+        keys);
+  }
+
+  private static void setQuota(ReservedPort port, long bytes) throws IOException {
+    LoopbackClient.put(
+        "http://127.0.0.1:" + port.number() + "/minio/admin/v3/set-bucket-quota?bucket=backups",
+        KEY,
+        SECRET,
+        "{\"quota\":%d,\"size\":%d,\"quotatype\":\"hard\"}".formatted(bytes, bytes));
   }
 
   /** A directory in its own is a bucket. */
@@ -152,6 +215,8 @@ class BucketBackupTest {
             SECRET,
             "MINIO_BROWSER",
             "off",
+            "MINIO_SCANNER_SPEED", // the quota uses the scanner's last result
+            "fastest",
             "MINIO_UPDATE",
             "off"),
         root.resolve("s3.log"));
@@ -176,8 +241,17 @@ class BucketBackupTest {
   /** Runs {@code keelson snapshot}, which must succeed, and returns what it has printed. */
   private String command(ClusterLayout layout, ReservedPort port, String verb, String... flags)
       throws IOException {
+    return run(
+        layout,
+        port,
+        verb,
+        Stream.concat(Stream.of(PLACE), Stream.of(flags)).toArray(String[]::new));
+  }
+
+  private String run(ClusterLayout layout, ReservedPort port, String verb, String... flags)
+      throws IOException {
     var command = new ArrayList<>(program.java());
-    command.addAll(List.of("snapshot", verb, PLACE));
+    command.addAll(List.of("snapshot", verb));
     command.addAll(List.of(flags));
     Path log = Files.createTempFile(layout.root(), verb, ".log");
     try (var process = new TestProcess(command, variables(port), log)) {
