@@ -4,7 +4,7 @@
 #   docker compose up -d               all services
 #   docker compose up -d m1 m2 m3      only the members
 #   docker-compose.tls.yml             adds TLS to this file
-#   ./compose-chaos isolate leader     injects a fault into the running cluster
+#   deploy/compose-chaos               injects faults into the running cluster
 #   deploy/compose.sh                  builds and starts the members on Debian, without a registry
 #
 # Clients: 127.0.0.1:2379, 127.0.0.1:22379, 127.0.0.1:32379. Prometheus: 9090. Grafana: 3000.
@@ -17,7 +17,7 @@ x-member: &member
       BUILD_IMAGE: ${KEELSON_BUILD_IMAGE:-maven:3-eclipse-temurin-25}
       RUN_IMAGE: ${KEELSON_RUN_IMAGE:-debian:bookworm-slim}
       DISTRIBUTION: ${KEELSON_DISTRIBUTION:-source}
-  # ./compose-chaos finds the members by this label.
+  # deploy/compose-chaos finds the members by this label.
   labels:
     dev.keelson.member: "true"
   restart: unless-stopped

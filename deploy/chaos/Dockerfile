@@ -1,4 +1,4 @@
-# The image of ./compose-chaos, which builds it. The context has the sources of chaos-tests.
+# The image of deploy/compose-chaos, which builds it. The context has the sources of chaos-tests.
 ARG BUILD_IMAGE=maven:3-eclipse-temurin-25
 ARG MEMBER_IMAGE=keelson:local
 

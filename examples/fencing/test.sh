@@ -2,7 +2,7 @@
 # Pauses the leading worker until the other one has taken over, and then resumes it.
 # Passes if the ledger rejects the late write of the old leader.
 set -euo pipefail
-chaos=$(dirname "$0")/../../compose-chaos
+chaos=$(dirname "$0")/../../deploy/compose-chaos
 
 compose() {
   if docker compose version >/dev/null 2>&1; then docker compose "$@"; else docker-compose "$@"; fi

@@ -24,7 +24,7 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The commands of {@code ./compose-chaos}, which runs this class in a container. */
+/** The commands of {@code deploy/compose-chaos}, which runs this class in a container. */
 @Command(
     name = "compose-chaos",
     description = "Inject faults into a running Docker Compose project with a Keelson cluster.",

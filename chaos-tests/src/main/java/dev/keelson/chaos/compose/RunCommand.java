@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
 /**
- * {@code ./compose-chaos run}. That script runs the user's command on the host: it starts the
+ * {@code deploy/compose-chaos run}. That script runs the user's command on the host: it starts the
  * command when this class prints {@code ready}, and writes the exit code to the standard input. If
  * the script dies, the input ends, and the faults are healed too.
  */

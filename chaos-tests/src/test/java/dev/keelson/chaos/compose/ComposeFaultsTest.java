@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Compares the faults of {@code ./compose-chaos} with a model, by sending datagrams between real
- * containers. Needs root and {@code deploy/compose.sh install daemon base}.
+ * Compares the faults of {@code deploy/compose-chaos} with a model, by sending datagrams between
+ * real containers. Needs root and {@code deploy/compose.sh install daemon base}.
  */
 @EnabledIfSystemProperty(named = "keelson.compose", matches = "true")
 @Tag("full")

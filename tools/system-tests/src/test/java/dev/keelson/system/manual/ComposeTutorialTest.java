@@ -34,12 +34,12 @@ class ComposeTutorialTest {
     boolean isPlugin = compose.equals("docker compose");
     try (var site = new Site(scratch)) {
       Terminal terminal = site.machine("10.0.0.1");
-      terminal.run("ln -s '%s'/{compose-chaos,docker-compose.yml,examples} .".formatted(Page.ROOT));
+      terminal.run("ln -s '%s'/{deploy,docker-compose.yml,examples} .".formatted(Page.ROOT));
       terminal.run(
           "DOCKER_CONFIG='%s' DOCKER_BUILDKIT=0 KEELSON_BUILD_IMAGE=keelson-jdk:local"
                   .formatted(isPlugin ? Page.ROOT.resolve(".keelson/compose") : scratch)
               + " KEELSON_NET=198.18.18 KEELSON_PORT_M1= KEELSON_PORT_M2= KEELSON_PORT_M3=");
-      terminal.run(compose + " version --short", isPlugin ? "2...." : "1.29...");
+      terminal.run(compose + " version --short", isPlugin ? "2..." : "1.29...");
       try {
         follow(page, terminal, compose);
         interruptSchedule(terminal);
@@ -54,10 +54,10 @@ class ComposeTutorialTest {
     terminal.run(page.take(compose + " up"));
     terminal.run(page.take("export COMPOSE_FILE"));
     terminal.eventually(varying(page.take(compose + " logs")));
-    terminal.run(varying(page.take("./compose-chaos isolate")));
+    terminal.run(varying(page.take("deploy/compose-chaos isolate")));
     terminal.run(TutorialsTest.exitingWith(1, varying(page.take("examples/fencing/test.sh"))));
     terminal.run(varying(page.take("export FENCING")));
-    terminal.run(varying(page.take("./compose-chaos run")));
+    terminal.run(varying(page.take("deploy/compose-chaos run")));
     terminal.run("grep -c 'class=.active' chaos-report/compose-7/timeline.html");
   }
 
@@ -67,12 +67,12 @@ class ComposeTutorialTest {
         "until docker ps -f name=home | grep -q Paused; do sleep 0.2; done; kill -INT 0";
     terminal.run(
         "env --default-signal setsid -w "
-            + "./compose-chaos run --faults=pause-leader --hold=1h -- sh -c '%s' && exit 1; test $? = 130"
+            + "deploy/compose-chaos run --faults=pause-leader --hold=1h -- sh -c '%s' && exit 1; test $? = 130"
                 .formatted(command),
         "compose-chaos: ... healed",
         "compose-chaos: report written to chaos-report/index.html");
-    terminal.run("./compose-chaos status", "no active faults");
-    terminal.run("./compose-chaos run -- sh -c 'exit 42' && exit 1; test $? = 42");
+    terminal.run("deploy/compose-chaos status", "no active faults");
+    terminal.run("deploy/compose-chaos run -- sh -c 'exit 42' && exit 1; test $? = 42");
   }
 
   private static List<Command> varying(List<Command> block) {

@@ -49,6 +49,8 @@ class StartPagesTest {
   void readmeAndLocalCluster() throws IOException {
     Page readme =
         Page.read("README.md")
+            .skip("docker compose", "needs Docker; ComposeTutorialTest covers it")
+            .skip("deploy/compose-chaos", "needs Docker; ComposeTutorialTest covers it")
             .skip("./dev test", "it runs the tests; source-test.sh covers it")
             .skip("kubectl delete", "needs Kubernetes; kubernetes-test.sh undoes a namespace")
             .skip("./keelson undo", "needs Kubernetes; kubernetes-test.sh undoes a namespace");
