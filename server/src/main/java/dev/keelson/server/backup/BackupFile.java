@@ -1,12 +1,17 @@
 package dev.keelson.server.backup;
 
+import dev.keelson.server.backup.BackupPlace.Stored;
+import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
 import java.util.Locale;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -18,6 +23,12 @@ import java.util.regex.Pattern;
  */
 record BackupFile(long epochSeconds, long revision, String stream, boolean encrypted) {
   static final String PREFIX = "keelson-";
+  static final String DIGEST_PREFIX = "sha256-";
+
+  private static final Comparator<BackupFile> ORDER =
+      Comparator.comparingLong(BackupFile::revision)
+          .thenComparingLong(BackupFile::epochSeconds)
+          .thenComparing(BackupFile::name);
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT);
@@ -32,6 +43,20 @@ record BackupFile(long epochSeconds, long revision, String stream, boolean encry
         + revision
         + (stream.isEmpty() ? "" : "-" + stream)
         + (encrypted ? ".db.age" : ".db");
+  }
+
+  /** The name of the empty file that records the SHA-256 of an encrypted backup (ADR 39). */
+  String digestName(String hex) {
+    return name().replace(PREFIX, DIGEST_PREFIX).replace(".db.age", "-") + hex;
+  }
+
+  /** The full backups of all streams in a location, ordered by revision and then by time. */
+  static NavigableMap<BackupFile, Stored> list(BackupPlace place) throws IOException {
+    var files = new TreeMap<BackupFile, Stored>(ORDER);
+    for (var stored : place.list(PREFIX)) {
+      of(stored.name()).ifPresent(file -> files.put(file, stored));
+    }
+    return files;
   }
 
   /** Empty for files of others. */

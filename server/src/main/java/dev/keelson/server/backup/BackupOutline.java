@@ -87,7 +87,6 @@ public final class BackupOutline {
   }
 
   private static List<BackupSpan> spans(String timeline, SavedStream stream) throws IOException {
-    var runs = runs(stream);
     var spans = new ArrayList<BackupSpan.Builder>();
     for (var backup : stream.backups()) {
       var first = Moment.of(backup);
@@ -100,10 +99,11 @@ public final class BackupOutline {
       }
       var span = spans.getLast();
       span.setFullBackups(span.getFullBackups() + 1);
+      boolean isCovered = first.revision() <= span.getLastRevision();
       extend(span, first);
-      runs.stream()
-          .filter(run -> run.after <= first.revision() && first.revision() <= run.end.revision())
-          .forEach(run -> extend(span, run.end));
+      if (!isCovered) {
+        follow(stream, stream.planFrom(first.revision()), span);
+      }
     }
     return spans.stream().map(BackupSpan.Builder::build).toList();
   }
@@ -113,23 +113,14 @@ public final class BackupOutline {
         .setLastMillis(Math.max(span.getLastMillis(), to.time().toEpochMilli()));
   }
 
-  /** Change files that continue each other from a revision on. */
-  private record Run(long after, Moment end) {}
-
-  private static List<Run> runs(SavedStream stream) throws IOException {
-    var files = stream.changes();
-    var runs = new ArrayList<Run>();
-    int first = 0;
-    for (int i = 0; i < files.size(); i++) {
-      boolean isLast = i + 1 == files.size();
-      if (isLast || !stream.hasPredecessor(files.get(i + 1))) {
-        var end = stream.scan(files.get(i)).end();
-        if (isLast || end.revision() < files.get(i + 1).after()) {
-          runs.add(new Run(files.get(first).after(), end));
-          first = i + 1;
-        }
-      }
+  /** Reads only the last file before each gap. For any other, the next name shows its end. */
+  private static void follow(SavedStream stream, RestorePlan plan, BackupSpan.Builder span)
+      throws IOException {
+    var files = plan.files();
+    for (int i = 0; i < files.size() && files.get(i).after() <= span.getLastRevision(); i++) {
+      boolean isEnd = i + 1 == files.size() || plan.afterGap().contains(files.get(i + 1));
+      extend(
+          span, isEnd ? stream.scan(files.get(i)).end() : new Moment(files.get(i + 1).after(), 0));
     }
-    return runs;
   }
 }

@@ -52,8 +52,7 @@ public final class BackupPlaces {
   /** Whether members have written any there. */
   public static boolean hasBackups(BackupPlace place) throws IOException {
     for (var part : BackupFolder.andFolders(place)) {
-      if (part.list(BackupFile.PREFIX).stream()
-          .anyMatch(file -> BackupFile.of(file.name()).isPresent())) {
+      if (!BackupFile.list(part).isEmpty()) {
         return true;
       }
     }

@@ -1,9 +1,12 @@
 package dev.keelson.server.backup;
 
+import dev.keelson.server.backup.BackupPlace.Stored;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -36,19 +39,22 @@ record ChangesFile(String stream, long after, int number, long writer) {
 
   /** The files of all streams in a location, in {@link #ORDER}. */
   static List<ChangesFile> list(BackupPlace place) throws IOException {
-    return list(place, PREFIX);
+    return List.copyOf(list(place, "").keySet());
   }
 
   /** The files of one stream that follow one revision. */
   static List<ChangesFile> list(BackupPlace place, String stream, long after) throws IOException {
-    return list(place, PREFIX + stream + "-" + after + "-");
+    return List.copyOf(list(place, stream + "-" + after + "-").keySet());
   }
 
-  private static List<ChangesFile> list(BackupPlace place, String prefix) throws IOException {
-    return place.list(prefix).stream()
-        .flatMap(stored -> of(stored.name()).stream())
-        .sorted(ORDER)
-        .toList();
+  /** The files whose names continue so after the prefix, such as those of one stream. */
+  static NavigableMap<ChangesFile, Stored> list(BackupPlace place, String start)
+      throws IOException {
+    var files = new TreeMap<ChangesFile, Stored>(ORDER.thenComparing(ChangesFile::stream));
+    for (var stored : place.list(PREFIX + start)) {
+      of(stored.name()).ifPresent(file -> files.put(file, stored));
+    }
+    return files;
   }
 
   /** Empty for other files. */

@@ -17,6 +17,8 @@ final class ChangesScan {
   private final ReadListener reading;
   private Moment end;
   private long endIndex;
+  private long intactRevision;
+  private Optional<Boolean> continuesRevision = Optional.empty();
   private boolean finished;
   private Optional<Problem> problem = Optional.empty();
   private boolean truncated;
@@ -88,6 +90,12 @@ final class ChangesScan {
 
   private boolean give(Part part, PartConsumer consumer) {
     see(part.head());
+    intactRevision = problem.isEmpty() ? part.head().getRevision() : intactRevision;
+    if (continuesRevision.isEmpty()) {
+      var first = part.content().getChangesList().stream().findFirst();
+      continuesRevision =
+          Optional.of(first.map(change -> change.getSub() > 0).orElse(part.head().hasLastChange()));
+    }
     try {
       reading.read(part.content().getSerializedSize());
       return consumer.part(part);
@@ -139,6 +147,16 @@ final class ChangesScan {
   /** The log index of {@link #end}; 0 if it is not known. */
   long endIndex() {
     return endIndex;
+  }
+
+  /** The revision of the last part before any damage; 0 if there is none. */
+  long intactRevision() {
+    return intactRevision;
+  }
+
+  /** Whether it begins inside a transaction. Without a key, that may be so if it has changes. */
+  boolean mayContinueRevision() {
+    return continuesRevision.orElse(false);
   }
 
   TimeRange repeatedTimes() {

@@ -1,5 +1,7 @@
 package dev.keelson.server.backup;
 
+import com.google.common.hash.Hashing;
+import com.google.common.hash.HashingOutputStream;
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.etcd.bolt.BoltWriter;
 import dev.keelson.etcd.bolt.BucketContent;
@@ -34,6 +36,7 @@ public final class EtcdImage {
   private final long bytes;
   private final Writing writing;
   private final Recipients recipients;
+  private String fileDigest = "";
 
   /** Writes an image. */
   @FunctionalInterface
@@ -122,14 +125,21 @@ public final class EtcdImage {
    */
   public long writeFile(OutputStream file) throws IOException {
     var summed = new CheckedOutputStream(file, new CRC32C());
+    var hashed = new HashingOutputStream(Hashing.sha256(), summed);
     recipients.write(
-        summed,
+        isEncrypted() ? hashed : summed,
         out -> {
           var digest = SnapshotDigest.sha256();
           write(new DigestOutputStream(out, digest));
           out.write(digest.digest());
         });
+    fileDigest = hashed.hash().toString();
     return summed.getChecksum().getValue();
+  }
+
+  /** The SHA-256 of the encrypted file that {@link #writeFile} wrote last. */
+  String fileDigest() {
+    return fileDigest;
   }
 
   /** The checksum of a file that is read back. */

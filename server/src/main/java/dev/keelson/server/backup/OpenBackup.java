@@ -1,13 +1,9 @@
 package dev.keelson.server.backup;
 
 import dev.keelson.api.backup.PartHead;
-import dev.keelson.api.backup.SavedChange;
-import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.etcd.bolt.OpenFile;
-import dev.keelson.etcd.store.ChangeConsumer;
 import dev.keelson.etcd.store.EtcdStore;
 import dev.keelson.etcd.store.SnapshotDigest;
-import dev.keelson.etcd.store.StoredChange;
 import dev.keelson.server.support.age.IdentityException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -103,33 +99,6 @@ final class OpenBackup implements Closeable {
 
   EtcdStore store() {
     return store;
-  }
-
-  /**
-   * Reads the history in this backup and continues it from the change files.
-   *
-   * @return the revision up to which all changes were found; below {@code revision} after a gap
-   */
-  long changes(SavedStream stream, long revision, ChangeConsumer consumer) throws IOException {
-    store.changes(consumer);
-    var cursor = new ChangeCursor(file.revision());
-    if (file.revision() < revision) {
-      stream.forEachPart(
-          file.revision(),
-          revision,
-          part -> {
-            for (SavedChange change : cursor.accept(part).orElse(List.of())) {
-              if (change.getMain() <= revision) {
-                var keyValue = KeyValue.parseFrom(change.getKeyValue());
-                consumer.change(
-                    new StoredChange(
-                        change.getMain(), change.getSub(), change.getDelete(), keyValue));
-              }
-            }
-            return cursor.complete() < revision;
-          });
-    }
-    return cursor.complete();
   }
 
   @Override

@@ -26,7 +26,7 @@ import java.util.TreeSet;
  */
 final class Replay implements SavedStream.PartConsumer {
   /** A writer continues in another part after this many bytes, and saves the state in the last. */
-  private static final int SPLIT_BYTES = 1 << 20;
+  static final int SPLIT_BYTES = 1 << 20;
 
   /** Parts after the limit that are searched for a lease that keys name but no state has had. */
   private static final int LOOK_AHEAD = 16;
@@ -123,9 +123,11 @@ final class Replay implements SavedStream.PartConsumer {
   }
 
   @Override
-  public boolean begin(ChangesFile next) {
-    if (file.isPresent() && !stream.hasPredecessor(next)) {
+  public boolean begin(ChangesFile next, boolean isAfterGap) {
+    if (isAfterGap && file.isPresent()) {
       lost();
+    } else if (isAfterGap) {
+      lost = true;
     }
     file = Optional.of(next);
     if (next.after() > cursor.complete()) {

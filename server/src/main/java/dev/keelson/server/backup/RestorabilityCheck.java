@@ -1,28 +1,29 @@
 package dev.keelson.server.backup;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
+import com.google.common.hash.HashingInputStream;
+import com.google.common.io.ByteStreams;
+import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.server.backup.BackupPlace.Stored;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.Collections;
-import java.util.Comparator;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the newest full backup and the changes after it are present and intact. It reads a
- * file again only if its size or modification time has changed, and needs no key. Used by the
+ * Checks that the newest full backup and the files of its {@link RestorePlan} are present and
+ * intact. It reads a file again only if the listing shows a change, and needs no key. Used by the
  * writer's thread, except for {@link #checkedEpochSeconds} and {@link #isDamaged}.
  */
 final class RestorabilityCheck {
@@ -30,22 +31,25 @@ final class RestorabilityCheck {
   private static final long REREAD_BYTES_PER_SECOND = 256 << 10;
 
   /** Read errors count as damage after this many checks in a row. */
-  static final int READ_ATTEMPTS = 3;
+  private static final int READ_ATTEMPTS = 3;
 
   private final BackupPlace place;
   private final BackupSource source;
   private final Map<ChangesFile, Scanned> scans = new HashMap<>();
 
-  /** The full backups that this process has written and read back, as they were listed then. */
-  private final Set<Stored> readBack = new HashSet<>();
+  private HeadCache heads;
 
-  private @Nullable Stored verified;
+  /** The files before the base, as they were listed when their heads were cached. */
+  private List<Stored> earlier = List.of();
+
   private @Nullable BackupFile base;
+  private @Nullable Stored verified;
 
-  /**
-   * The last change file that the base does not need; unknown if another process wrote the base.
-   */
-  private OptionalInt lastUnneeded = OptionalInt.empty();
+  /** The digest of the last backup of this process, which a full location may have rejected. */
+  private String lastDigestName = "";
+
+  /** The number of the last change file before the base; 0 if another process wrote the base. */
+  private int lastUnneeded;
 
   private long dueNanos;
   private int findingsInARow;
@@ -58,10 +62,11 @@ final class RestorabilityCheck {
   RestorabilityCheck(BackupPlace place, BackupSource source) {
     this.place = place;
     this.source = source;
+    this.heads = new HeadCache(place);
     this.dueNanos = source.clock().nanoTime();
   }
 
-  /** When the files were last found intact; 0 if they were not checked yet. */
+  /** When the files were last found intact; 0 if they were not checked, or cannot be. */
   long checkedEpochSeconds() {
     return checkedEpochSeconds;
   }
@@ -71,17 +76,6 @@ final class RestorabilityCheck {
     return damaged;
   }
 
-  /** Whether this process has written this full backup, and the file is unchanged. */
-  boolean isAsWritten(Stored file) {
-    return readBack.contains(file);
-  }
-
-  /** Whether this full backup has changed since this process wrote it or last verified it. */
-  boolean wasModified(Stored file) {
-    return Stream.concat(readBack.stream(), Stream.ofNullable(verified))
-        .anyMatch(known -> known.name().equals(file.name()) && !known.equals(file));
-  }
-
   /** The findings since the last check that passed. */
   int findingsInARow() {
     return findingsInARow;
@@ -89,35 +83,32 @@ final class RestorabilityCheck {
 
   /** The numbers of a stream's files start again if all of them were deleted. */
   void streamOpened(ChangeStream stream) {
-    if (stream.file().number() <= lastUnneeded.orElse(-1)) {
-      lastUnneeded = OptionalInt.empty();
-    }
+    lastUnneeded = stream.file().number() <= lastUnneeded ? 0 : lastUnneeded;
   }
 
   /** Starts over, because another member may have written in the meantime. */
   void reset() {
     base = null;
     readErrorsInARow = 0;
-    lastUnneeded = OptionalInt.empty();
+    lastUnneeded = 0;
     damaged = false;
     checkedEpochSeconds = 0;
     dueNanos = source.clock().nanoTime();
   }
 
+  /** Records the digest of an encrypted backup, which cannot hold one that needs no key. */
+  void recordDigest(BackupFile backup, String digest) throws IOException {
+    lastDigestName = backup.digestName(digest);
+    place.append(lastDigestName, new byte[0]);
+  }
+
   /** Notes a full backup, which was verified when it was written, and the change file before it. */
   void written(BackupFile backup, ChangesFile before) throws IOException {
     base = backup;
-    lastUnneeded = OptionalInt.of(before.number());
+    lastUnneeded = before.number();
     damaged = false;
     checkedEpochSeconds = source.epochSeconds().getAsLong();
-    var listed = place.list(BackupFile.PREFIX);
-    verified =
-        listed.stream().filter(file -> file.name().equals(backup.name())).findAny().orElse(null);
-    var names = listed.stream().map(Stored::name).collect(Collectors.toSet());
-    readBack.removeIf(file -> !names.contains(file.name()) || file.name().equals(backup.name()));
-    if (verified != null) {
-      readBack.add(verified);
-    }
+    verified = BackupFile.list(place).get(backup);
     if (findingsInARow > 0) {
       postpone(); // until there are changes to check
     }
@@ -126,7 +117,7 @@ final class RestorabilityCheck {
   /**
    * Returns new damage, if a check is due.
    *
-   * @param backups those of the stream
+   * @param backups those of the stream, the oldest first
    * @param paced follows the read of a full backup
    * @param progress follows the read of changes, which must be faster than their writer
    */
@@ -138,13 +129,19 @@ final class RestorabilityCheck {
       return Optional.empty();
     }
     if (base == null || !hasBase) {
-      base =
-          Collections.max(
-              backups,
-              Comparator.comparing(SavedStream.Moment::of, SavedStream.Moment.BY_REVISION));
-      lastUnneeded = OptionalInt.empty();
+      base = backups.getLast();
+      lastUnneeded = 0;
     }
-    var problem = check(stream, base, paced, progress);
+    var stored = BackupFile.list(place).get(base);
+    var fault =
+        stored != null && stored.equals(verified)
+            ? Optional.<Problem>empty()
+            : verify(base, stored, paced);
+    verified = fault.isEmpty() ? stored : null;
+    var problem =
+        fault.filter(found -> !found.harmless()).isPresent()
+            ? fault
+            : checkChanges(stream, base.revision(), progress);
     postpone();
     if (problem.filter(Problem::isReadError).isPresent() && ++readErrorsInARow < READ_ATTEMPTS) {
       return Optional.empty();
@@ -153,7 +150,7 @@ final class RestorabilityCheck {
     damaged = problem.isPresent();
     findingsInARow = damaged ? findingsInARow + 1 : 0;
     if (!damaged) {
-      checkedEpochSeconds = source.epochSeconds().getAsLong();
+      checkedEpochSeconds = fault.isEmpty() ? source.epochSeconds().getAsLong() : 0;
     }
     return problem;
   }
@@ -162,96 +159,108 @@ final class RestorabilityCheck {
     dueNanos = source.clock().nanoTime() + TimeUnit.SECONDS.toNanos(place.pace().lookSeconds());
   }
 
-  private Optional<Problem> check(
-      ChangeStream stream, BackupFile backup, ReadListener paced, ReadListener progress)
+  /** Whether a full backup matches its digest. Reads it, whatever earlier checks have found. */
+  boolean isIntact(BackupFile backup, ReadListener reading) throws IOException {
+    return verify(backup, BackupFile.list(place).get(backup), reading).isEmpty();
+  }
+
+  /** The problem is harmless if the backup is encrypted and has no recorded digest. */
+  private Optional<Problem> verify(BackupFile backup, @Nullable Stored file, ReadListener reading)
       throws IOException {
-    var stored = find(backup).orElse(null);
-    if (stored == null) {
+    if (file == null) {
       return problem(backup.name(), "is missing");
     }
-    if (!stored.equals(verified)) {
-      if (backup.encrypted() && wasModified(stored)) {
-        return problem(backup.name(), "was modified");
+    var recorded = new ArrayList<String>();
+    if (backup.encrypted()) {
+      place.list(backup.digestName("")).forEach(digest -> recorded.add(digest.name()));
+      if (lastDigestName.startsWith(backup.digestName(""))) {
+        recorded.add(lastDigestName);
       }
-      var fault =
+      if (recorded.isEmpty()) {
+        return Optional.of(new Problem(file.name(), "has no recorded digest", true));
+      }
+    }
+    long hashedBytes = Math.max(0, file.bytes() - (backup.encrypted() ? 0 : SnapshotDigest.BYTES));
+    try (var in = new ListenedInput(place.read(file.name()), reading.unchecked())) {
+      var hashed = new HashingInputStream(Hashing.sha256(), ByteStreams.limit(in, hashedBytes));
+      ByteStreams.exhaust(hashed);
+      var digest = hashed.hash();
+      boolean matches =
           backup.encrypted()
-              ? Optional.<Problem>empty()
-              : SnapshotCheck.ofDigest(place, stored, paced);
-      if (fault.isPresent()) {
-        return fault;
-      }
-      verified = stored;
+              ? recorded.contains(backup.digestName(digest.toString()))
+              : Arrays.equals(digest.asBytes(), in.readAllBytes());
+      return matches ? Optional.empty() : problem(file.name(), "is corrupt (its SHA-256 is wrong)");
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    } catch (IOException e) {
+      return Optional.of(Problem.unusable(file.name(), e));
     }
-    return checkChanges(
-        stream, needed(stream, backup, stored.written()), backup.revision(), progress);
   }
 
-  Optional<Stored> find(BackupFile backup) throws IOException {
-    return place.list(backup.name()).stream()
-        .filter(file -> file.name().equals(backup.name()))
-        .findAny();
-  }
-
-  private NavigableMap<ChangesFile, Stored> needed(
-      ChangeStream stream, BackupFile backup, Instant written) throws IOException {
-    var files = new TreeMap<ChangesFile, Stored>(ChangesFile.ORDER);
-    for (var stored : place.list(ChangesFile.PREFIX + backup.stream())) {
-      ChangesFile.of(stored.name())
-          .filter(file -> file.number() > lastUnneeded.orElse(0))
-          .ifPresent(file -> files.put(file, stored));
-    }
-    // An idle cluster has any number of earlier files at the revision of the backup.
-    while (lastUnneeded.isEmpty()
-        && files.size() > 1
-        && files.firstKey().number() <= stream.lastInherited()
-        && files.higherKey(files.firstKey()).after() <= backup.revision()
-        && (files.firstKey().after() < backup.revision()
-            || files.firstEntry().getValue().written().isBefore(written))) {
-      files.pollFirstEntry();
-    }
-    return files;
-  }
-
-  private Optional<Problem> checkChanges(
-      ChangeStream stream,
-      NavigableMap<ChangesFile, Stored> files,
-      long revision,
-      ReadListener progress)
+  /**
+   * This writer began with the whole state of leases and users, so earlier files must supply only
+   * the revisions. Its later parts hold differences, so all files since then must be intact. A file
+   * that grows always begins with the whole state.
+   */
+  private Optional<Problem> checkChanges(ChangeStream stream, long revision, ReadListener progress)
       throws IOException {
-    scans.keySet().retainAll(Set.copyOf(files.keySet()));
+    var listed = ChangesFile.list(place, stream.id());
     var current = stream.file();
-    if (current.number() > lastUnneeded.orElse(0) && !files.containsKey(current)) {
-      return problem(current.name(), "is missing");
+    int inherited = place.filesGrow() ? current.number() - 1 : stream.lastInherited();
+    Predicate<ChangesFile> isOwn =
+        file -> file.writer() == current.writer() && file.number() > inherited;
+    long own =
+        listed.keySet().stream().filter(isOwn).filter(f -> f.number() > lastUnneeded).count();
+    if (own < current.number() - Math.max(inherited, lastUnneeded)) {
+      return problem(current.name(), "or a file before it is missing");
     }
-    var numbers =
-        files.keySet().stream()
-            .map(ChangesFile::number)
-            .collect(Collectors.toCollection(TreeSet::new));
-    numbers.add(lastUnneeded.orElseGet(() -> numbers.first() - 1));
-    // Later parts hold only differences to the leases and users in the writer's earlier parts, so
-    // neither the backup nor another writer's file can replace one of its own.
-    int lastOwn = Math.max(stream.lastInherited(), lastUnneeded.orElse(0));
+    var plan = plan(listed, revision, current);
+    var files = plan.files().stream().filter(file -> file.number() > lastUnneeded).toList();
+    scans.keySet().retainAll(Set.copyOf(files));
     long reached = revision;
-    for (var entry : files.entrySet()) {
-      var file = entry.getKey();
-      boolean isOwn = file.writer() == current.writer() && file.number() > lastOwn;
-      if ((isOwn && file.number() != lastOwn + 1)
-          || file.after() > reached
-          || !numbers.contains(file.number() - 1)) {
-        return problem(file.name(), "follows changes that are missing after revision " + reached);
+    boolean isStrict = false;
+    var damage = Optional.<Problem>empty();
+    for (int i = 0; i < files.size(); i++) {
+      var file = files.get(i);
+      var stored = requireNonNull(listed.get(file));
+      isStrict |= isOwn.test(file);
+      boolean followsLoss = damage.isPresent() || plan.afterGap().contains(file);
+      // An idle cluster has any number of files at one revision, which add nothing.
+      if (!isStrict
+          && !followsLoss
+          && stored.bytes() < Replay.SPLIT_BYTES
+          && i + 1 < files.size()
+          && files.get(i + 1).after() == file.after()) {
+        continue;
       }
-      lastOwn = isOwn ? file.number() : lastOwn;
       boolean grows = place.filesGrow() && file.equals(current);
-      var scan = scan(file, entry.getValue(), grows, progress);
-      // A writer that is killed truncates its file. The next writer then repeats the lost part.
-      var problem = scan.problem(place.filesGrow() && !grows).filter(found -> !found.harmless());
-      if (problem.isPresent()) {
-        scans.remove(file);
-        return problem;
+      var scan = scan(file, stored, grows, progress);
+      boolean lacksStart =
+          followsLoss && !isOwn.test(file) && !place.filesGrow() && scan.mayContinueRevision();
+      if (file.after() > reached || (file.after() == reached && lacksStart)) {
+        String gap = "follows changes that are missing after revision " + reached;
+        return damage.or(() -> problem(file.name(), gap));
       }
-      reached = grows ? Long.MAX_VALUE : Math.max(reached, scan.end().revision());
+      // A writer that is killed truncates its file. The next writer then repeats the lost part.
+      damage = scan.problem(place.filesGrow() && !grows).filter(found -> !found.harmless());
+      if (damage.isPresent() && (isStrict || damage.get().isReadError())) {
+        scans.remove(file);
+      }
+      if (damage.isPresent() && isStrict) {
+        return damage;
+      }
+      reached = grows ? Long.MAX_VALUE : Math.max(reached, scan.intactRevision());
     }
-    return Optional.empty();
+    return damage;
+  }
+
+  private RestorePlan plan(Map<ChangesFile, Stored> listed, long revision, ChangesFile current) {
+    var before = Maps.filterKeys(listed, file -> file.after() < revision && !file.equals(current));
+    if (!earlier.equals(List.copyOf(before.values()))) {
+      earlier = List.copyOf(before.values());
+      heads = new HeadCache(place);
+    }
+    return RestorePlan.of(revision, List.copyOf(listed.keySet()), heads);
   }
 
   private ChangesScan scan(ChangesFile file, Stored stored, boolean grows, ReadListener progress)

@@ -120,9 +120,7 @@ final class RestoreSearch {
   /** The newest state of one stream, whatever else the location holds. */
   static SavedStore openStream(OpenBackup.Opener opener, String id) throws IOException {
     var stream =
-        SavedStream.all(opener.place(), opener.reading()).stream()
-            .filter(found -> found.id().equals(id))
-            .findFirst()
+        SavedStream.find(opener.place(), opener.reading(), id)
             .orElseThrow(() -> new IOException("there are no backups in " + opener.place()));
     return new RestoreSearch(opener, SavedStore.Request.of(new Wanted.Newest())).open(stream);
   }

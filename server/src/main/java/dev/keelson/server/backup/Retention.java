@@ -1,18 +1,17 @@
 package dev.keelson.server.backup;
 
+import com.google.common.collect.Maps;
 import dev.keelson.server.backup.BackupPlace.Stored;
 import dev.keelson.server.config.ServerConfig;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,235 +19,179 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes the expired backups of this cluster's timeline, and the changes that no remaining backup
  * needs. Backups of other timelines are never deleted: a cluster that started empty by mistake must
- * not replace the backups of the real one.
- *
- * @param ours the streams of the timeline
- * @param readErrors counts the consecutive read errors of change files across passes
- * @param progress runs after each deletion
+ * not replace the backups of the real one. Used by one thread.
  */
-record Retention(
-    BackupPlace place,
-    ServerConfig.Backup rule,
-    Set<String> ours,
-    Map<ChangesFile, Integer> readErrors,
-    StoreAccess.Action progress) {
+final class Retention {
   private static final Logger log = LoggerFactory.getLogger(Retention.class);
 
   /**
    * A stream has no backup while another member writes its first one. That member adds changes at
    * least once a minute.
    */
-  private static final Duration SILENCE_OF_ENDED = Duration.ofHours(1);
+  private static final long SILENCE_OF_ENDED_SECONDS = 3_600;
+
+  private final BackupPlace place;
+  private final BackupSource source;
+  private final ServerConfig.Backup rule;
+  private final RestorabilityCheck check;
+  private final Set<String> ours;
+  private final Map<String, Size> sizes = new HashMap<>();
+
+  /** The size of a stream's change files, and since when this process has seen it. */
+  private record Size(long bytes, long sinceNanos) {}
+
+  /** {@code ours} has the streams of the timeline, and is kept up to date by the caller. */
+  Retention(ChangeStream.Context context, RestorabilityCheck check, Set<String> ours) {
+    this.place = context.place();
+    this.source = context.source();
+    this.rule = context.rule();
+    this.check = check;
+    this.ours = ours;
+  }
 
   /**
-   * Applies the rule after a backup was written. A wrong clock alone must not delete a backup, so
-   * it also needs as many successors as the retention has intervals.
+   * Applies the rule after a backup was written and verified. A wrong clock alone must not delete a
+   * backup, so it also needs as many successors as the retention has intervals.
    */
-  void apply(BackupFile written) throws IOException {
+  void apply(BackupFile written, ReadListener progress) throws IOException {
     var backups = newestFirst();
     backups.remove(written);
     backups.addFirst(written);
     long successors = Math.max(rule.keep(), rule.retentionSeconds() / rule.intervalSeconds());
-    var expired = expired(backups, successors, written.epochSeconds());
-    for (var backup : expired) {
-      delete(backup.name(), "expired");
-    }
-    // Unless one has expired, a backup was moved away, and may be put back.
-    deleteChanges(Duration.ofSeconds(expired.isEmpty() ? rule.retentionSeconds() : 0));
+    delete(expired(backups, successors, written.epochSeconds()), written.stream(), progress);
   }
 
   /**
-   * Deletes the oldest expired backup from a full location, if a newer one can replace it.
+   * Deletes the oldest expired backup from a full location, if a newer one is verified now.
    *
+   * @param current the stream that this member writes
    * @return whether there was one
    */
-  boolean makeRoom(long nowEpochSeconds, RestorabilityCheck check) throws IOException {
+  boolean freeSpace(String current, ReadListener progress) throws IOException {
     var backups = newestFirst();
-    var expired = expired(backups, rule.keep(), nowEpochSeconds);
+    var expired = expired(backups, rule.keep(), source.epochSeconds().getAsLong());
     if (expired.isEmpty()) {
       return false;
     }
-    var oldest = expired.getLast();
-    if (!hasIntact(backups.subList(0, backups.indexOf(oldest)), check)) {
-      log.warn(
-          "keeping an expired backup in a full location, because no newer one is known to be"
-              + " intact; add disk space, or check the newer ones with `keelson snapshot verify`"
-              + " place={} file={}",
-          place,
-          oldest.name());
-      return false;
-    }
-    delete(oldest.name(), "expired, and the location is full");
-    deleteChanges(Duration.ZERO);
-    return true;
-  }
-
-  /**
-   * A member has no key for encrypted backups, and can check only those that it writes. It does not
-   * rely on a single other one, which may have been corrupted before a restart or failover.
-   */
-  private boolean hasIntact(List<BackupFile> backups, RestorabilityCheck check) throws IOException {
-    int unchecked = 0;
-    for (var backup : backups) {
-      var file = check.find(backup).orElse(null);
-      if (file == null) {
-        continue;
-      }
-      if (backup.encrypted()
-          ? check.isAsWritten(file) || (!check.wasModified(file) && ++unchecked > 1)
-          : SnapshotCheck.ofDigest(place, file, unused -> progress.run()).isEmpty()) {
+    for (var newer : backups.subList(0, backups.size() - 1)) {
+      if (check.isIntact(newer, progress)) {
+        delete(List.of(backups.getLast()), current, progress);
         return true;
       }
     }
+    log.warn(
+        "keeping an expired backup in a full location, because no newer one is known to be"
+            + " intact; add disk space, or check the newer ones with `keelson snapshot verify`"
+            + " place={} file={}",
+        place,
+        backups.getLast().name());
     return false;
-  }
-
-  /** The newest first. A backup is at least as old as those after it, whatever its name says. */
-  private List<BackupFile> expired(List<BackupFile> newestFirst, long kept, long nowEpochSeconds) {
-    var expired = new ArrayList<BackupFile>();
-    long age = 0;
-    long newer = 0;
-    for (var backup : newestFirst) {
-      age = Math.max(age, nowEpochSeconds - backup.epochSeconds());
-      if (newer++ >= kept && age > 0 && age >= rule.retentionSeconds()) {
-        expired.add(backup);
-      }
-    }
-    return expired;
-  }
-
-  private List<BackupFile> all() throws IOException {
-    return place.list(BackupFile.PREFIX).stream()
-        .flatMap(stored -> BackupFile.of(stored.name()).stream())
-        .toList();
   }
 
   /** Of this timeline, in which the revision never falls. */
   private List<BackupFile> newestFirst() throws IOException {
-    return all().stream()
-        .filter(backup -> ours.contains(backup.stream()))
-        .sorted(
-            Comparator.comparingLong(BackupFile::revision)
-                .thenComparingLong(BackupFile::epochSeconds)
-                .reversed())
-        .collect(Collectors.toCollection(ArrayList::new));
+    var backups = new ArrayList<>(BackupFile.list(place).descendingKeySet());
+    backups.removeIf(backup -> !ours.contains(backup.stream()));
+    return backups;
   }
 
-  /** Keeps the files of this timeline that are younger than the given age. */
-  private void deleteChanges(Duration minAge) throws IOException {
-    Map<String, Changes> streams = new TreeMap<>();
-    for (var stored : place.list(ChangesFile.PREFIX)) {
-      ChangesFile.of(stored.name())
-          .ifPresent(
-              file ->
-                  streams
-                      .computeIfAbsent(file.stream(), unused -> new Changes())
-                      .add(file, stored));
-    }
-    Map<String, Long> oldestKept = new HashMap<>();
-    all().forEach(backup -> oldestKept.merge(backup.stream(), backup.revision(), Math::min));
-    // By the location's clock: this member has just written there.
-    var now = streams.values().stream().map(Changes::last).max(Comparator.naturalOrder());
-    for (var stream : streams.entrySet()) {
-      Changes changes = stream.getValue();
-      Long oldest = oldestKept.get(stream.getKey());
-      List<ChangesFile> unneeded = List.of();
-      if (oldest != null && ours.contains(stream.getKey())) {
-        unneeded = before(oldest, changes.files);
-      } else if (oldest == null
-          && changes.last.isBefore(now.orElseThrow().minus(SILENCE_OF_ENDED))
-          && !showsLossOfOthers(stream.getKey())) {
-        unneeded = changes.files;
-      }
-      for (var file : unneeded) {
-        if (!ours.contains(file.stream())
-            || !changes
-                .written
-                .getOrDefault(file, Instant.MIN)
-                .isAfter(now.orElseThrow().minus(minAge))) {
-          delete(file.name(), "no backup needs these changes");
-          readErrors.remove(file);
-        }
-      }
-    }
-  }
-
-  /**
-   * The files that a restore from this revision does not read. A file without a part, as a full
-   * location leaves it, replaces no other: only parts name the stream's timeline.
-   */
-  private List<ChangesFile> before(long revision, List<ChangesFile> files) throws IOException {
-    var newestFirst = files.stream().sorted(ChangesFile.ORDER.reversed()).toList();
-    for (ChangesFile next : newestFirst) {
-      if (next.after() <= revision && PartReader.firstHead(place, next).isPresent()) {
-        var earlier = newestFirst.stream().filter(file -> file.after() < next.after()).toList();
-        return earlier.subList(countNeeded(earlier, revision), earlier.size()).reversed();
+  /** A backup is at least as old as those after it, whatever its name says. */
+  private List<BackupFile> expired(List<BackupFile> newestFirst, long kept, long nowEpochSeconds) {
+    long age = 0;
+    for (int i = 0; i < newestFirst.size(); i++) {
+      age = Math.max(age, nowEpochSeconds - newestFirst.get(i).epochSeconds());
+      if (i >= kept && age > 0 && age >= rule.retentionSeconds()) {
+        return newestFirst.subList(i, newestFirst.size());
       }
     }
     return List.of();
   }
 
-  /**
-   * A writer's last file is needed if its first part reaches the revision of the backup. It can
-   * hold later leases and users, or later changes. The files after it stay too, to leave no gap.
-   *
-   * <p>A read error may be temporary. So that an unreadable file cannot keep all later files
-   * forever, it expires once the error has lasted for several passes, and another writer has two
-   * files between it and the backup.
-   */
-  private int countNeeded(List<ChangesFile> newestFirst, long revision) {
-    var writers = new HashSet<Long>();
-    int count = 0;
-    for (int i = 0; i < newestFirst.size(); i++) {
-      var file = newestFirst.get(i);
-      if (writers.add(file.writer()) && isNeeded(file, revision, i < writers.size())) {
-        count = i + 1;
+  private void delete(List<BackupFile> expired, String current, ReadListener progress)
+      throws IOException {
+    for (var backup : expired) {
+      delete(backup.name(), "expired", progress);
+    }
+    var digests = place.list(BackupFile.DIGEST_PREFIX); // first: each is written after its backup
+    var retained = BackupFile.list(place).keySet();
+    var all = ChangesFile.list(place, "");
+    var streams = all.keySet().stream().collect(Collectors.groupingBy(ChangesFile::stream));
+    sizes.keySet().retainAll(streams.keySet());
+    for (var stream : streams.entrySet()) {
+      String id = stream.getKey();
+      var files = stream.getValue();
+      var oldest = retained.stream().filter(backup -> backup.stream().equals(id)).findFirst();
+      var gone = expired.stream().filter(backup -> backup.stream().equals(id)).findFirst();
+      List<ChangesFile> unneeded = List.of();
+      if (oldest.isPresent() && ours.contains(id)) {
+        unneeded = before(oldest.get(), gone, files);
+      } else if (oldest.isEmpty()
+          && !id.equals(current)
+          && (gone.isPresent()
+              || isAbandoned(
+                  id, Maps.filterKeys(all, file -> file.stream().equals(id)).values()))) {
+        unneeded = files;
+      }
+      for (var file : unneeded) {
+        delete(file.name(), "no backup needs these changes", progress);
       }
     }
-    return count;
-  }
-
-  private boolean isNeeded(ChangesFile file, long revision, boolean isNextToBackup) {
-    try {
-      var head = PartReader.firstHead(place, file);
-      readErrors.remove(file);
-      return head.isPresent() && head.get().getRevision() >= revision;
-    } catch (IOException e) {
-      log.warn(
-          "failed to read an old change file place={} file={} reason={}",
-          place,
-          file.name(),
-          e.toString());
-      return readErrors.merge(file, 1, Integer::sum) < RestorabilityCheck.READ_ATTEMPTS
-          || isNextToBackup;
+    for (var digest : digests) {
+      if (retained.stream().noneMatch(file -> digest.name().startsWith(file.digestName("")))) {
+        delete(digest.name(), "its backup was deleted", progress);
+      }
     }
   }
 
-  /** Without such changes, an older state of another timeline would seem to be its newest. */
-  private boolean showsLossOfOthers(String stream) throws IOException {
-    return !ours.contains(stream) && Timelines.read(place, unused -> {}).hasBackupsIn(stream);
+  /**
+   * The files before the plan of a stream's oldest backup. A file of unknown content expires with a
+   * backup of an earlier revision that was written after the file had begun.
+   *
+   * @param expired the newest backup of the stream that has just been deleted
+   */
+  private List<ChangesFile> before(
+      BackupFile oldest, Optional<BackupFile> expired, List<ChangesFile> files) {
+    var heads = new HeadCache(place);
+    var plan = RestorePlan.of(oldest.revision(), files, heads);
+    long passed = expired.map(BackupFile::revision).filter(at -> at < oldest.revision()).orElse(0L);
+    var unneeded =
+        plan.files().stream()
+            .filter(file -> !plan.unknown().contains(file) || file.after() >= passed)
+            .findFirst()
+            .map(first -> files.subList(0, files.indexOf(first)))
+            .orElse(List.of());
+    if (expired.isPresent()) {
+      return unneeded;
+    }
+    // A backup that was moved away may be put back, so its changes stay for the retention period.
+    long limit = oldest.epochSeconds() - rule.retentionSeconds();
+    int old = 0;
+    for (int i = 0; i < unneeded.size(); i++) {
+      var head = heads.firstIfReadable(unneeded.get(i));
+      if (head.isPresent() && head.get().getBeforeEpochSeconds() > limit) {
+        break;
+      }
+      old = head.isPresent() ? i + 1 : old;
+    }
+    return unneeded.subList(0, old);
   }
 
-  private void delete(String name, String reason) throws IOException {
+  /** Whether a stream without a backup has stopped growing, and nothing depends on it. */
+  private boolean isAbandoned(String stream, Collection<Stored> files) throws IOException {
+    long now = source.clock().nanoTime();
+    var size = new Size(files.stream().mapToLong(Stored::bytes).sum(), now);
+    var seen = sizes.merge(stream, size, (old, next) -> old.bytes == next.bytes ? old : next);
+    long silence = TimeUnit.NANOSECONDS.toSeconds(now - seen.sinceNanos);
+    // Without such changes, an older state of another timeline would seem to be its newest.
+    return silence >= SILENCE_OF_ENDED_SECONDS
+        && (ours.contains(stream)
+            ? silence >= rule.retentionSeconds()
+            : !Timelines.read(place, unused -> {}).hasBackupsIn(stream));
+  }
+
+  private void delete(String name, String reason, ReadListener progress) throws IOException {
     place.delete(name);
     log.info("deleted a backup file place={} file={} reason={}", place, name, reason);
-    progress.run();
-  }
-
-  /** The files of a stream. */
-  private static final class Changes {
-    final List<ChangesFile> files = new ArrayList<>();
-    final Map<ChangesFile, Instant> written = new HashMap<>();
-    Instant last = Instant.MIN;
-
-    void add(ChangesFile file, Stored stored) {
-      files.add(file);
-      written.put(file, stored.written());
-      last = stored.written().isAfter(last) ? stored.written() : last;
-    }
-
-    Instant last() {
-      return last;
-    }
+    progress.read(0);
   }
 }

@@ -1,9 +1,7 @@
 package dev.keelson.server.backup;
 
 import dev.keelson.api.backup.SavedChange;
-import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.etcd.store.ChangeConsumer;
-import dev.keelson.etcd.store.StoredChange;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;
@@ -91,7 +89,7 @@ public final class SavedRevisions implements Closeable {
           end.revision(),
           part -> {
             for (SavedChange change : part.content().getChangesList()) {
-              consumer.change(parse(change));
+              consumer.change(SavedStream.parse(change));
             }
             return true;
           });
@@ -122,7 +120,6 @@ public final class SavedRevisions implements Closeable {
       }
       var backup = found.get();
       try {
-
         if (backup.store().compactedRevision() <= revision) {
           return Optional.of(new SavedRevisions(stream, backup));
         }
@@ -174,35 +171,12 @@ public final class SavedRevisions implements Closeable {
     if (after < base) {
       backup.store().changes(within);
     }
-    var cursor = new ChangeCursor(base);
-    if (base < last) {
-      // Files that were added since the stream was listed count too.
-      current()
-          .forEachPart(
-              base,
-              last,
-              part -> {
-                for (SavedChange change : cursor.accept(part).orElse(List.of())) {
-                  if (change.getMain() > after) {
-                    within.change(parse(change));
-                  }
-                }
-                return cursor.complete() < last && !enough.getAsBoolean();
-              });
-    }
-    return Math.min(cursor.complete(), last);
-  }
-
-  private SavedStream current() throws IOException {
-    return SavedStream.all(stream.place(), unused -> {}).stream()
-        .filter(listed -> listed.id().equals(stream.id()))
-        .findFirst()
-        .orElse(stream);
-  }
-
-  private static StoredChange parse(SavedChange change) throws IOException {
-    var keyValue = KeyValue.parseFrom(change.getKeyValue());
-    return new StoredChange(change.getMain(), change.getSub(), change.getDelete(), keyValue);
+    // Files that were added since the stream was listed count too.
+    var current =
+        base < last
+            ? SavedStream.find(stream.place(), unused -> {}, stream.id())
+            : Optional.of(stream);
+    return current.orElse(stream).forEachChange(base, last, within, enough);
   }
 
   @Override

@@ -94,17 +94,16 @@ public final class SavedStore implements Closeable {
 
   /** Reads the whole history up to the moment; called once, and first. */
   public void changes(ChangeConsumer consumer) throws IOException {
-    long complete =
-        backup.changes(
-            stream,
-            revision,
-            change -> {
-              long lease = change.keyValue().getLease();
-              if (lease != 0 && change.main() > backup.file().revision()) {
-                named.computeIfAbsent(lease, id -> new EtcdLease(id, UNKNOWN_TTL_SECONDS, 0));
-              }
-              consumer.change(change);
-            });
+    backup.store().changes(consumer);
+    ChangeConsumer noting =
+        change -> {
+          long lease = change.keyValue().getLease();
+          if (lease != 0) {
+            named.computeIfAbsent(lease, id -> new EtcdLease(id, UNKNOWN_TTL_SECONDS, 0));
+          }
+          consumer.change(change);
+        };
+    long complete = stream.forEachChange(backup.file().revision(), revision, noting, () -> false);
     if (complete < revision) {
       throw new IOException(
           "%s changed during the restore and now lacks the changes from revision %d to %d"

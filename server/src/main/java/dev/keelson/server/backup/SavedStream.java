@@ -1,17 +1,26 @@
 package dev.keelson.server.backup;
 
+import static java.util.stream.Collectors.groupingBy;
+
 import dev.keelson.api.backup.PartHead;
+import dev.keelson.api.backup.SavedChange;
 import dev.keelson.api.backup.TimeRange;
+import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.etcd.store.ChangeConsumer;
+import dev.keelson.etcd.store.StoredChange;
 import dev.keelson.server.backup.PartReader.Part;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +36,7 @@ final class SavedStream {
   private final List<BackupFile> backups;
   private final List<ChangesFile> changes;
   private final Set<Integer> numbers;
+  private final HeadCache heads;
   private PartHead identity = PartHead.getDefaultInstance();
   private boolean hasParts;
   private final Map<ChangesFile, ChangesScan> scans = new TreeMap<>(ChangesFile.ORDER);
@@ -63,7 +73,7 @@ final class SavedStream {
     boolean part(Part part) throws IOException;
 
     /** Called before the parts of a file. Returns false if no more parts are wanted. */
-    default boolean begin(ChangesFile file) {
+    default boolean begin(ChangesFile file, boolean isAfterGap) {
       return true;
     }
 
@@ -83,24 +93,18 @@ final class SavedStream {
     this.place = place;
     this.reading = reading;
     this.id = id;
-    this.backups =
-        backups.stream().sorted(Comparator.comparing(Moment::of, Moment.BY_REVISION)).toList();
-    this.changes = changes.stream().sorted(ChangesFile.ORDER).toList();
+    this.backups = backups;
+    this.changes = changes;
+    this.heads = new HeadCache(place);
     this.numbers = changes.stream().map(ChangesFile::number).collect(Collectors.toSet());
   }
 
   /** The streams of a location without its folders, also those that have change files only. */
   static List<SavedStream> all(BackupPlace place, ReadListener reading) throws IOException {
     var backups =
-        place.list(BackupFile.PREFIX).stream()
-            .flatMap(stored -> BackupFile.of(stored.name()).stream())
-            .collect(
-                Collectors.groupingBy(
-                    file -> file.stream().isEmpty() ? file.name() : file.stream()));
-    var changes =
-        place.list(ChangesFile.PREFIX).stream()
-            .flatMap(stored -> ChangesFile.of(stored.name()).stream())
-            .collect(Collectors.groupingBy(ChangesFile::stream));
+        BackupFile.list(place).keySet().stream()
+            .collect(groupingBy(file -> file.stream().isEmpty() ? file.name() : file.stream()));
+    var changes = ChangesFile.list(place).stream().collect(groupingBy(ChangesFile::stream));
     return Stream.concat(backups.keySet().stream(), changes.keySet().stream())
         .distinct()
         .sorted()
@@ -113,6 +117,12 @@ final class SavedStream {
                     backups.getOrDefault(id, List.of()),
                     changes.getOrDefault(id, List.of())))
         .toList();
+  }
+
+  /** One stream, as the location lists it now. */
+  static Optional<SavedStream> find(BackupPlace place, ReadListener reading, String id)
+      throws IOException {
+    return all(place, reading).stream().filter(stream -> stream.id.equals(id)).findFirst();
   }
 
   BackupPlace place() {
@@ -141,7 +151,7 @@ final class SavedStream {
         return;
       }
       try {
-        var first = PartReader.firstHead(place, file);
+        var first = heads.first(file);
         first.filter(PartHead::hasTimeline).ifPresent(head -> identity = head);
         searched += first.isPresent() ? 1 : 0;
         hasParts |= first.isPresent();
@@ -170,7 +180,7 @@ final class SavedStream {
   /** Whether the clock may have passed this second more than once. */
   boolean mayRepeat(long second) throws IOException {
     var ranges = new ArrayList<TimeRange>(List.of(identity.getRepeatedTimes()));
-    for (ChangesFile file : lastOfEachWriter(Long.MAX_VALUE)) {
+    for (ChangesFile file : lastOfEachWriter()) {
       ranges.add(scan(file).repeatedTimes());
     }
     return ranges.stream()
@@ -215,7 +225,7 @@ final class SavedStream {
   /** The newest state of which there is any trace, whether it can be restored or not. */
   Moment end() throws IOException {
     var moments = new ArrayList<>(backups.stream().map(Moment::of).toList());
-    for (ChangesFile file : lastOfEachWriter(Long.MAX_VALUE)) {
+    for (ChangesFile file : lastOfEachWriter()) {
       moments.add(scan(file).end());
     }
     return moments.stream().max(Moment.BY_REVISION).orElseThrow();
@@ -224,19 +234,21 @@ final class SavedStream {
   /** The highest log index of its changes; 0 if it is not known. */
   long endIndex() throws IOException {
     long index = 0;
-    for (ChangesFile file : lastOfEachWriter(Long.MAX_VALUE)) {
+    for (ChangesFile file : lastOfEachWriter()) {
       index = Math.max(index, scan(file).endIndex());
     }
     return index;
   }
 
   /** A deposed leader may have written beyond the point where the next file begins. */
-  private Set<ChangesFile> lastOfEachWriter(long beforeRevision) {
+  private Collection<ChangesFile> lastOfEachWriter() {
     var last = new HashMap<Long, ChangesFile>();
-    changes.stream()
-        .filter(file -> file.after() < beforeRevision)
-        .forEach(file -> last.put(file.writer(), file));
-    return Set.copyOf(last.values());
+    changes.forEach(file -> last.put(file.writer(), file));
+    return last.values();
+  }
+
+  RestorePlan planFrom(long revision) {
+    return RestorePlan.of(revision, changes, heads);
   }
 
   /**
@@ -245,15 +257,43 @@ final class SavedStream {
    * @param last the revision at which the consumer is expected to stop
    */
   void forEachPart(long after, long last, PartConsumer consumer) throws IOException {
-    var earlier = lastOfEachWriter(after);
-    var needed =
-        changes.stream().filter(file -> file.after() >= after || earlier.contains(file)).toList();
-    for (int i = 0; i < needed.size(); i++) {
-      readAhead(needed, i, last);
-      if (!(consumer.begin(needed.get(i)) && read(needed.get(i), consumer))) {
+    var plan = planFrom(after);
+    for (int i = 0; i < plan.files().size(); i++) {
+      readAhead(plan.files(), i, last);
+      var file = plan.files().get(i);
+      if (!(consumer.begin(file, plan.afterGap().contains(file)) && read(file, consumer))) {
         return;
       }
     }
+  }
+
+  /**
+   * Passes on the changes after a backup's revision and up to another one, each once.
+   *
+   * @return the revision up to which all changes were found
+   */
+  long forEachChange(long after, long last, ChangeConsumer consumer, BooleanSupplier enough)
+      throws IOException {
+    var cursor = new ChangeCursor(after);
+    if (after < last) {
+      forEachPart(
+          after,
+          last,
+          part -> {
+            for (SavedChange change : cursor.accept(part).orElse(List.of())) {
+              if (change.getMain() <= last) {
+                consumer.change(parse(change));
+              }
+            }
+            return cursor.complete() < last && !enough.getAsBoolean();
+          });
+    }
+    return Math.min(cursor.complete(), last);
+  }
+
+  static StoredChange parse(SavedChange change) throws IOException {
+    var keyValue = KeyValue.parseFrom(change.getKeyValue());
+    return new StoredChange(change.getMain(), change.getSub(), change.getDelete(), keyValue);
   }
 
   /** Announces the files from an index on that begin at or before a revision. */

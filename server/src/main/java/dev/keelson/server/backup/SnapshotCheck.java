@@ -1,6 +1,5 @@
 package dev.keelson.server.backup;
 
-import com.google.common.io.ByteStreams;
 import dev.keelson.etcd.bolt.OpenFile;
 import dev.keelson.etcd.store.DamagedSnapshotException;
 import dev.keelson.etcd.store.EtcdStore;
@@ -8,10 +7,6 @@ import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.etcd.store.SnapshotStatus;
 import dev.keelson.machine.disk.PosixDisk;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.security.DigestInputStream;
-import java.util.Arrays;
 import java.util.Optional;
 
 /** Verifies a single file: a snapshot, a backup, or a change file. */
@@ -55,29 +50,6 @@ public final class SnapshotCheck {
       return Optional.of(new Problem(name, "is corrupt (" + e.faults().getFirst() + ")", false));
     } catch (IOException e) {
       return Optional.of(Problem.unusable(name, e));
-    }
-  }
-
-  /**
-   * Checks the SHA-256 of a plain backup without a copy.
-   *
-   * @throws IOException only from the listener
-   */
-  static Optional<Problem> ofDigest(
-      BackupPlace place, BackupPlace.Stored file, ReadListener reading) throws IOException {
-    var digest = SnapshotDigest.sha256();
-    try (var in = new ListenedInput(place.read(file.name()), reading.unchecked())) {
-      var data =
-          ByteStreams.limit(
-              new DigestInputStream(in, digest), Math.max(0, file.bytes() - SnapshotDigest.BYTES));
-      var unused = data.transferTo(OutputStream.nullOutputStream());
-      return Arrays.equals(digest.digest(), in.readAllBytes())
-          ? Optional.empty()
-          : Optional.of(new Problem(file.name(), "is corrupt (its SHA-256 is wrong)", false));
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    } catch (IOException e) {
-      return Optional.of(Problem.unusable(file.name(), e));
     }
   }
 }

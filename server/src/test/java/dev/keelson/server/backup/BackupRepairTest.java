@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.ManualClock;
+import dev.keelson.server.config.BackupLocation;
+import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.support.age.Recipients;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -127,9 +131,6 @@ class BackupRepairTest {
     member.likeBucket = true;
     var _ = member.backups().request(false);
     member.runAfter(1);
-    for (String name : member.files("changes-")) {
-      Files.setLastModifiedTime(directory.resolve(name), FileTime.fromMillis(1));
-    }
     member.leadsInTerm++;
     member.runAfter(1);
     var first = ChangesFile.of(member.files("changes-").getLast()).orElseThrow();
@@ -148,6 +149,33 @@ class BackupRepairTest {
     }
 
     assertThat(member.files("keelson-")).hasSize(backups + repairs);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void lossOfTheStartOfALargeTransactionIsFoundAfterAFailover(
+      boolean encrypted, boolean isLost, @TempDir Path other) throws IOException {
+    var key = encrypted ? AgeKey.generate(other.resolve("key")).recipients() : Recipients.NONE;
+    var location = new BackupLocation.Directory(other.resolve("bucket"));
+    var writer =
+        new BackupMember(
+            11, new ManualClock(1), new ServerConfig.Backup(location, HOUR, 1, HOUR, key));
+    writer.likeBucket = true;
+    writer.runAfter(0);
+    writer.put("key", "value");
+    writer.runAfter(HOUR);
+    writer.putAll(List.of("a", "b"), "x".repeat(1 << 20));
+    writer.runAfter(1);
+    if (isLost) {
+      Files.delete(location.path().resolve(writer.files("changes-").reversed().get(1)));
+    }
+    var backups = writer.files("keelson-");
+
+    writer.restart();
+    writer.leadsInTerm = 2;
+    writer.runAfter(1);
+
+    assertThat(writer.files("keelson-")).hasSize(backups.size() + (isLost ? 1 : 0));
   }
 
   @Test

@@ -20,10 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -317,12 +314,11 @@ class BackupsTest {
     Files.createFile(others);
     start(1);
     worker.run();
+    Files.write(others, new byte[1]);
     pass(HOUR);
     worker.run();
     assertThat(others).as("its first backup is still to come").exists();
 
-    var longAgo = Instant.now().minus(Duration.ofMinutes(61));
-    Files.setLastModifiedTime(others, FileTime.from(longAgo));
     pass(HOUR);
     worker.run();
 

@@ -21,6 +21,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EncryptedBackupTest {
   @TempDir private Path folder;
@@ -139,6 +141,35 @@ class EncryptedBackupTest {
             .isInstanceOf(IOException.class);
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"flip", "truncate"})
+  void damageFromBeforeARestartIsFoundWithoutTheKey(String how) throws IOException {
+    var member = member(11, key.recipients());
+    write(member, "a");
+    BackupRepairTest.damage(member.directory.resolve(member.files("keelson-").getFirst()), how);
+
+    write(member(11, key.recipients(), "a"), "b");
+
+    assertThat(restore(key.identities())).containsExactly("a", "b");
+  }
+
+  /** Releases up to 0.3.0 record none. */
+  @Test
+  void aBackupWithoutADigestStaysUncheckedUntilTheNextOne() throws IOException {
+    var released = member(11, key.recipients());
+    write(released, "a");
+    Files.delete(released.directory.resolve(released.files("sha256-").getFirst()));
+    var member = member(11, key.recipients(), "a");
+
+    write(member, "b", "c");
+    assertThat(member.backups().status().checkedEpochSeconds()).isZero();
+    assertThat(member.backups().status().incomplete()).isFalse();
+    assertThat(restore(key.identities())).containsExactly("a", "b", "c");
+
+    member.runAfter(BackupMember.HOUR);
+    assertThat(member.backups().status().checkedEpochSeconds()).isEqualTo(member.now());
   }
 
   @Test

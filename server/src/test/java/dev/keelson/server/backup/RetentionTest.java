@@ -256,15 +256,39 @@ class RetentionTest {
     assertThat(member.files("keelson-")).isEqualTo(backups.subList(1, 3));
   }
 
-  @Test
-  void aFullLocationKeepsOneEncryptedBackupThatTheMemberHasChecked(@TempDir Path keys)
+  @ParameterizedTest
+  @CsvSource({"none,2", "corrupt,0", "no digest,0"})
+  void aFullLocationTrustsOnlyDigestsAfterARestart(String fault, int deleted, @TempDir Path keys)
       throws IOException {
     var member = withThreeBackups(AgeKey.generate(keys.resolve("key")).recipients());
-    String newest = member.files("keelson-").getLast();
+    var backups = member.files("keelson-");
+    for (int i = 1; i < 3; i++) {
+      if (fault.equals("corrupt")) {
+        BackupRepairTest.damage(directory.resolve(backups.get(i)), "flip");
+      } else if (fault.equals("no digest")) {
+        Files.delete(directory.resolve(member.files("sha256-").getLast()));
+      }
+    }
+    member.restart();
+    member.leadsInTerm = 2;
 
     runWhileFull(member);
 
-    assertThat(member.files("keelson-")).containsExactly(newest);
+    assertThat(member.files("keelson-")).isEqualTo(backups.subList(deleted, 3));
+    assertThat(member.files("sha256-")).hasSize(fault.equals("corrupt") ? 3 : 1);
+  }
+
+  @Test
+  void changesExpireIfAnOperatorMovesAllOlderBackupsAway() throws IOException {
+    var member = member(11, 1, 2 * HOUR);
+    for (int hour = 0; hour < 8; hour++) {
+      backUpHourly(member, 1);
+      for (String name : member.files("keelson-").reversed().stream().skip(1).toList()) {
+        Files.delete(directory.resolve(name));
+      }
+    }
+
+    assertThat(member.files("changes-")).hasSizeBetween(3, 4);
   }
 
   @Test

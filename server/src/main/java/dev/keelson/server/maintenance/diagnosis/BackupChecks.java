@@ -87,17 +87,24 @@ final class BackupChecks {
   }
 
   private static Optional<Finding> uncheckedFiles(List<ExaminedMember> writers) {
+    boolean isEncrypted =
+        writers.stream()
+            .anyMatch(one -> setting(one, "backup-encrypt-to").startsWith("fingerprint"));
     if (writers.stream()
         .allMatch(
             one -> one.metrics().values("keelson_backup_checked_timestamp_seconds").sum() == 0)) {
-      return note(
-          "has backups that were not checked yet",
-          "Run doctor again, or run `keelson snapshot verify LOCATION`.");
+      return isEncrypted
+          ? note(
+              "has encrypted backups that were not checked yet, or have no recorded digest",
+              "Members can check the next full backup, which `keelson snapshot backup` writes. For"
+                  + " earlier ones, run `keelson snapshot verify LOCATION --identity FILE`.")
+          : note(
+              "has backups that were not checked yet",
+              "Run doctor again, or run `keelson snapshot verify LOCATION`.");
     }
-    return writers.stream()
-            .anyMatch(one -> setting(one, "backup-encrypt-to").startsWith("fingerprint"))
+    return isEncrypted
         ? note(
-            "has encrypted backups, whose content was not checked",
+            "has encrypted backups, whose checksums match but whose content was not checked",
             "Run `keelson snapshot verify LOCATION --identity FILE`.")
         : Optional.empty();
   }

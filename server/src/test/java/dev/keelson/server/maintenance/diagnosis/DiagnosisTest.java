@@ -249,6 +249,10 @@ class DiagnosisTest {
     }
     assertThat(notes(with(1, off), with(2, off), with(3, on)))
         .containsExactly("has backups that were not checked yet");
+    String key = "keelson_protection_setting{flag=\"backup-encrypt-to\",value=\"fingerprint 1\"} 1";
+    assertThat(notes(with(1, on + key), with(2, on + key), with(3, on + key)))
+        .containsExactly(
+            "has encrypted backups that were not checked yet, or have no recorded digest");
     String checked = on + "keelson_backup_checked_timestamp_seconds 1.0";
     assertThat(notes(with(1, off), with(2, on), with(3, checked))).isEmpty();
   }
