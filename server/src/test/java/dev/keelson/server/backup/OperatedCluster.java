@@ -97,6 +97,8 @@ final class OperatedCluster implements LogReader, AutoCloseable {
             new MvccConfig(1_000, 0, 0, 0));
     boolean hasKey = true;
     boolean hasMount = true;
+    boolean isKilled;
+    boolean hasFinding;
     long leadsInTerm;
     long followsInTerm;
     Backups backups;
@@ -183,6 +185,13 @@ final class OperatedCluster implements LogReader, AutoCloseable {
       backups.close();
       worker = new ManualWorker();
       backups = startBackups();
+    }
+
+    /** A start after a crash, which has saved nothing more. */
+    void crash() {
+      isKilled = true;
+      restart();
+      isKilled = false;
     }
 
     boolean reportsProblem() {

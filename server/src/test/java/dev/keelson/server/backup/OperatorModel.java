@@ -8,6 +8,7 @@ import dev.keelson.etcd.store.ChangeConsumer;
 import dev.keelson.etcd.store.StoreState;
 import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.server.admin.RevisionBump;
+import dev.keelson.server.backup.FaultyLocation.Fault;
 import dev.keelson.server.backup.OperatedCluster.Member;
 import dev.keelson.server.bootstrap.restore.StoreOrigin;
 import dev.keelson.server.model.StoreImage;
@@ -15,14 +16,10 @@ import dev.keelson.server.model.StoreModel.Step;
 import dev.keelson.server.support.age.Identities;
 import dev.keelson.server.support.age.Recipients;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,9 +35,10 @@ import java.util.stream.IntStream;
 
 /**
  * An operator runs clusters on one backup location: restores with and without a raised revision,
- * starts disk copies, forces recoveries, sets clocks, forgets flags and mounts, fills the location
- * and stops members. Every restore must equal the model of its timeline or refuse, and a cluster
- * whose members report no problem must be restorable.
+ * starts disk copies, forces recoveries, sets clocks, forgets flags and mounts, and stops or kills
+ * members, while the {@link FaultyLocation} fills up or misbehaves. Every restore must equal the
+ * model of its timeline or refuse, and a cluster whose members report no problem must be
+ * restorable.
  */
 public final class OperatorModel implements OperatedCluster.Site {
   private static final int MAX_CLUSTERS = 3;
@@ -62,13 +60,17 @@ public final class OperatorModel implements OperatedCluster.Site {
   /** The parts in the location, in the order of each timeline's log. */
   private final Map<String, List<Saved>> saved = new TreeMap<>();
 
-  private final Map<String, String> timelineOfStream = new HashMap<>();
   private final Map<String, Integer> counts = new TreeMap<>();
   private final List<String> events = new ArrayList<>();
-  private boolean isFull;
+  private final FaultyLocation faults;
   private boolean hasEncrypted;
 
-  private record Saved(OperatedCluster cluster, int step, PartHead head) {
+  private record Saved(OperatedCluster cluster, int step, PartHead head, long sentNanos) {
+    boolean isAfter(Saved other) {
+      int order = Long.compare(head.getPoint().getIndex(), other.head.getPoint().getIndex());
+      return order > 0 || (order == 0 && sentNanos > other.sentNanos);
+    }
+
     Step state() {
       return cluster.model().steps().get(step);
     }
@@ -117,17 +119,31 @@ public final class OperatorModel implements OperatedCluster.Site {
     var key = AgeKey.generate(scratch.resolve("key"));
     this.recipients = seed % 3 == 0 ? key.recipients() : Recipients.NONE;
     this.identities = key.identities();
+    this.faults =
+        new FaultyLocation(
+            random, () -> location.apply(identities), temporary(), this::sending, this::count);
   }
 
   /** Returns how often each kind of check was made. */
   public Map<String, Integer> run(int actions) throws IOException {
+    return run(actions, true);
+  }
+
+  /** Without {@code disturbs}, no member is killed, and the location only fills up. */
+  Map<String, Integer> run(int actions, boolean disturbs) throws IOException {
     running.add(OperatedCluster.bootstrap(this));
     try {
       for (int i = 0; i < actions; i++) {
         act(running.get(random.nextInt(running.size())));
+        if (disturbs) {
+          disturb();
+        }
       }
       for (int i = 0; i < DAMAGES; i++) {
         damage(any(running));
+      }
+      if (disturbs) {
+        corruptAndFill(any(running));
       }
       running.forEach(OperatedCluster::close);
       for (String timeline : saved.keySet()) {
@@ -158,8 +174,8 @@ public final class OperatorModel implements OperatedCluster.Site {
       member.hasKey = random.nextInt(3) > 0;
       member.hasMount = random.nextInt(3) > 0;
       member.restart();
-    } else if (kind < 62 || (isFull && kind < 64)) {
-      isFull = !isFull && random.nextInt(4) > 0;
+    } else if (kind < 62 || (!faults.works() && kind < 64)) {
+      faults.set(faults.works() && random.nextInt(4) > 0 ? Fault.FULL : Fault.NONE);
     } else if (kind < 66) {
       stop(cluster);
     } else if (kind < 71) {
@@ -171,6 +187,21 @@ public final class OperatorModel implements OperatedCluster.Site {
       checkProtection(cluster);
     } else if (!saved.isEmpty()) {
       restore(kind < 85);
+    }
+  }
+
+  private void disturb() throws IOException {
+    int kind = random.nextInt(100);
+    if (kind < 4) {
+      events.add("crash");
+      any(any(running).members).crash();
+    } else if (kind < 14) {
+      faults.deliver();
+    } else if (kind < 22) {
+      var fault =
+          faults.works() ? any(List.of(Fault.QUOTA, Fault.LISTINGS, Fault.TIMEOUTS)) : Fault.NONE;
+      events.add(fault.name());
+      faults.set(fault);
     }
   }
 
@@ -229,7 +260,8 @@ public final class OperatorModel implements OperatedCluster.Site {
 
   /** A writer that reports no problem after the loss of any file can restore its newest state. */
   private void damage(OperatedCluster cluster) throws IOException {
-    isFull = false;
+    faults.set(Fault.NONE);
+    faults.deliver();
     for (int i = random.nextInt(6); i > 0; i--) {
       cluster.write();
       pass(1);
@@ -252,6 +284,15 @@ public final class OperatorModel implements OperatedCluster.Site {
               : any(stream.changes().reversed().stream().limit(5).toList()).name();
       String how = any(List.of("delete", "flip", "truncate"));
       events.add(how + " " + name);
+      boolean isBackup = BackupFile.of(name).isPresent();
+      if (isBackup && cluster.leader().backups.status().checkedEpochSeconds() == 0) {
+        count("unchecked backups");
+        return;
+      }
+      faults.hasLostFile =
+          isBackup
+              ? how.equals("delete") || !(place instanceof RecordingPlace)
+              : !place.filesGrow();
       if (place instanceof RecordingPlace) {
         BackupRepairTest.damage(Path.of(place.toString(), name), how);
       } else {
@@ -260,8 +301,33 @@ public final class OperatorModel implements OperatedCluster.Site {
     }
     pass(60);
     assertThat(settle(cluster)).as("the backups are repaired").isTrue();
+    assertThat(faults.restoresNewest(cluster.leader(), true))
+        .as("the check fails if the newest restore does")
+        .isTrue();
     requireNewest(cluster);
+    faults.hasLostFile = false;
     count("repairs");
+  }
+
+  /** The newest backups rot while the members are down, and then all expire in a full location. */
+  private void corruptAndFill(OperatedCluster cluster) throws IOException {
+    try (var place = location.apply(identities)) {
+      if (!(place instanceof RecordingPlace)) {
+        return;
+      }
+      var backups = BackupFile.list(place).descendingKeySet().stream();
+      String stream = cluster.leader().backups.stream();
+      var own = backups.filter(file -> file.stream().equals(stream)).toList();
+      for (var file : own.subList(0, own.isEmpty() ? 0 : random.nextInt(own.size()))) {
+        events.add("flip " + file.name());
+        BackupRepairTest.damage(Path.of(place.toString(), file.name()), "flip");
+      }
+    }
+    running.forEach(each -> each.members.forEach(Member::crash));
+    faults.set(Fault.FULL);
+    for (int round = 0; round < 2 * OperatedCluster.KEPT_INTERVALS; round++) {
+      pass(OperatedCluster.INTERVAL_SECONDS);
+    }
   }
 
   /** Clients of any cluster may still run, with the revisions that they have seen. */
@@ -281,7 +347,7 @@ public final class OperatorModel implements OperatedCluster.Site {
   private void stop(OperatedCluster cluster) throws IOException {
     boolean works =
         settle(cluster)
-            && !isFull
+            && faults.works()
             && cluster.members.stream().allMatch(member -> member.hasMount && member.hasKey);
     cluster.write();
     if (random.nextBoolean()) {
@@ -449,79 +515,34 @@ public final class OperatorModel implements OperatedCluster.Site {
       return new BackupDirectory(
           RecordingPlace.unsyncedDisk(), scratch.resolve("local" + random.nextLong()));
     }
-    var place = location.apply(Identities.NONE);
-    return (BackupPlace)
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {BackupPlace.class},
-            (_, method, arguments) -> {
-              switch (method.getName()) {
-                case "save" -> requireRoom();
-                case "append" ->
-                    appending(member, place, (String) arguments[0], (byte[]) arguments[1]);
-                case "delete" -> deleting(member, place, (String) arguments[0]);
-                default -> {}
-              }
-              try {
-                return method.invoke(place, arguments);
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            });
+    return faults.of(member, location.apply(Identities.NONE));
   }
 
-  private void requireRoom() throws IOException {
-    if (isFull) {
-      throw new BackupPlace.FullException("No space left on device");
-    }
+  private Runnable sending(Member member, PartHead head) {
+    var part = new Saved(member.cluster(), member.step(), head, clock.nanoTime());
+    return () -> arrived(part, clock.nanoTime() > part.sentNanos);
   }
 
-  private void appending(Member member, BackupPlace place, String name, byte[] part)
-      throws IOException {
-    if (isFull && place.filesGrow() && place.list(name).isEmpty()) {
-      place.append(name, new byte[0]); // as a member leaves it that is killed
-    }
-    requireRoom();
-    int headBytes = ByteBuffer.wrap(part).getInt(2 * Integer.BYTES);
-    var head = PartHead.parseFrom(ByteBuffer.wrap(part, Parts.HEADER_BYTES, headBytes));
-    String timeline = head.getTimeline().getId();
-    var parts = saved.computeIfAbsent(timeline, _ -> new ArrayList<>());
+  private void arrived(Saved part, boolean isLate) {
+    var parts = saved.computeIfAbsent(part.head.getTimeline().getId(), _ -> new ArrayList<>());
     boolean continuesPlain = !parts.isEmpty() && parts.getLast().head.getRecipientsId() == 0;
-    assertThat(head.getRecipientsId() != 0 || continuesPlain || !hasEncrypted)
+    assertThat(part.head.getRecipientsId() != 0 || continuesPlain || !hasEncrypted || isLate)
         .as("plain files stay out of encrypted backups")
         .isTrue();
-    hasEncrypted |= head.getRecipientsId() != 0;
+    hasEncrypted |= part.head.getRecipientsId() != 0;
     if (parts.isEmpty()) {
       count("timelines");
       assertThat(saved.values())
           .as("a cluster leaves its timeline only if another one took it")
-          .noneMatch(other -> !other.isEmpty() && other.getLast().cluster.equals(member.cluster()));
+          .noneMatch(
+              other -> !isLate && !other.isEmpty() && other.getLast().cluster.equals(part.cluster));
     }
-    if (parts.isEmpty()
-        || head.getPoint().getIndex() >= parts.getLast().head.getPoint().getIndex()) {
-      parts.add(new Saved(member.cluster(), member.step(), head));
+    int at = parts.size();
+    while (at > 0 && parts.get(at - 1).isAfter(part)) {
+      at--;
     }
-    timelineOfStream.put(ChangesFile.of(name).orElseThrow().stream(), timeline);
-  }
-
-  private void deleting(Member member, BackupPlace place, String name) throws IOException {
-    var backup = BackupFile.of(name);
-    if (backup.isPresent()) {
-      String timeline = requireNonNull(timelineOfStream.get(backup.get().stream()));
-      assertThat(timelineOfStream.getOrDefault(member.backups.stream(), timeline))
-          .isEqualTo(timeline);
-      long newer =
-          place.list(BackupFile.PREFIX).stream()
-              .flatMap(file -> BackupFile.of(file.name()).stream())
-              .filter(other -> timeline.equals(timelineOfStream.get(other.stream())))
-              .filter(
-                  other ->
-                      !other.equals(backup.get()) && other.revision() >= backup.get().revision())
-              .count();
-      assertThat(newer)
-          .as("successors of %s", name)
-          .isGreaterThanOrEqualTo(isFull ? 1 : OperatedCluster.KEPT_INTERVALS);
-      count("deleted backups");
+    if (at == parts.size() || isLate) {
+      parts.add(at, part);
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 @Tag("safety")
 class OperatorModelTest {
+  /** These saved seeds reach their bugs only without crashes and a misbehaving location. */
+  private static final Set<Long> UNDISTURBED =
+      Set.of(
+          743445767L,
+          813069219L,
+          813069234L,
+          520504903L,
+          520504997L,
+          878237813L,
+          651449851L,
+          86069822L,
+          741825154L);
+
   @TempDir private Path folder;
 
   static LongStream seeds() {
@@ -32,7 +46,9 @@ class OperatorModelTest {
             keys -> new RecordingPlace(folder.resolve("backups"), seed % 2 == 0, _ -> {}, keys));
 
     // In a few runs, the location never works, which the members must then have reported.
-    assertThat(model.run(120).keySet()).containsAnyOf("timelines", "reported problems");
+    var counts = model.run(120, !UNDISTURBED.contains(seed));
+    System.out.println("Seed " + seed + ": " + counts);
+    assertThat(counts.keySet()).containsAnyOf("timelines", "reported problems");
   }
 
   @Test

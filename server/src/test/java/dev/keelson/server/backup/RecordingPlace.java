@@ -87,6 +87,10 @@ final class RecordingPlace implements BackupPlace {
 
   @Override
   public void append(String name, byte[] part) throws IOException {
+    if (likeBucket) { // an upload replaces an object
+      directory.close();
+      directory.delete(name);
+    }
     directory.append(name, part);
     if (part.length == 0) {
       return;
