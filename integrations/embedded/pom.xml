@@ -21,6 +21,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.keelson</groupId>
+      <artifactId>keelson-faults</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.keelson</groupId>
       <artifactId>keelson-raft</artifactId>
     </dependency>
     <dependency>

@@ -20,6 +20,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.keelson</groupId>
+      <artifactId>keelson-faults</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
     </dependency>
@@ -31,6 +35,11 @@
     <dependency>
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

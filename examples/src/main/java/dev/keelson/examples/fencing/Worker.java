@@ -34,12 +34,12 @@ public final class Worker implements Runnable {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final KeelsonClient client;
-  private final URI ledger;
+  private final HttpRequest.Builder ledger;
   private final String name;
   private final boolean fencing;
   private final Job job;
 
-  Worker(KeelsonClient client, URI ledger, String name, boolean fencing, Job job) {
+  Worker(KeelsonClient client, HttpRequest.Builder ledger, String name, boolean fencing, Job job) {
     this.client = client;
     this.ledger = ledger;
     this.name = name;
@@ -91,7 +91,7 @@ public final class Worker implements Runnable {
   }
 
   private int write(long token) throws IOException, InterruptedException {
-    var request = HttpRequest.newBuilder(ledger).timeout(WRITE_TIMEOUT).header("Writer", name);
+    var request = ledger.copy().header("Writer", name);
     if (fencing) {
       request.header("Token", Long.toString(token));
     }
@@ -109,7 +109,8 @@ public final class Worker implements Runnable {
    */
   public static void main(String[] arguments) {
     String[] endpoints = setting("KEELSON_ENDPOINTS", ".+").split(",", -1);
-    URI ledger = URI.create(setting("LEDGER_URL", "https?://.+"));
+    URI url = URI.create(setting("LEDGER_URL", "https?://.+"));
+    var ledger = HttpRequest.newBuilder(url).timeout(WRITE_TIMEOUT);
     String name = setting("NAME", "[\\w.-]+");
     boolean fencing = setting("FENCING", "on|off").equals("on");
 

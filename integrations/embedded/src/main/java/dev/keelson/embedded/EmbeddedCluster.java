@@ -1,7 +1,9 @@
 package dev.keelson.embedded;
 
+import dev.keelson.faults.ClientLink;
+import dev.keelson.faults.ClientLinks;
+import dev.keelson.faults.TestCluster;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -17,8 +19,8 @@ import java.util.stream.IntStream;
  * <p>The server needs Java 21. On Java 17 to 20, the members run in a child process of a newer JDK,
  * which is found automatically or through the environment variable {@code KEELSON_JAVA_HOME}.
  *
- * <p>You can stop, kill, pause and partition individual members. A restarted member keeps its data.
- * Members are numbered from 0.
+ * <p>You can stop, kill, pause and partition individual members, and cut off a client. A restarted
+ * member keeps its data. Members are numbered from 0.
  *
  * <pre>{@code
  * try (var cluster = EmbeddedCluster.start(3);
@@ -28,10 +30,11 @@ import java.util.stream.IntStream;
  * }
  * }</pre>
  */
-public final class EmbeddedCluster implements AutoCloseable {
+public final class EmbeddedCluster implements TestCluster, AutoCloseable {
   private static final long LOOK_NANOS = 2_000_000;
 
   private final Members members;
+  private final ClientLinks clientLinks = new ClientLinks();
   private final List<String> endpoints;
   private final List<Path> clientFiles;
   private final long patienceNanos;
@@ -74,16 +77,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     IntStream.range(0, size()).forEach(action);
   }
 
-  /**
-   * Returns the client endpoints of all members, whether or not they are running, in member order.
-   * Each endpoint is {@code host:port}, or an {@code https} URL if TLS is enabled.
-   */
+  @Override
   public List<String> endpoints() {
     return endpoints;
-  }
-
-  public String endpoint(int member) {
-    return endpoints.get(member);
   }
 
   /** Returns the certificate files that clients need, or an empty optional if TLS is disabled. */
@@ -94,19 +90,12 @@ public final class EmbeddedCluster implements AutoCloseable {
             new ClientCertificate(clientFiles.get(0), clientFiles.get(1), clientFiles.get(2)));
   }
 
-  public int size() {
-    return endpoints.size();
-  }
-
-  /** Returns whether the member is running. A paused member counts as running. */
+  @Override
   public boolean isUp(int member) {
     return members.isUp(member);
   }
 
-  /**
-   * Returns the number of the leader that a majority follows, or an empty optional if there is
-   * none. Only running members that are not paused are considered.
-   */
+  @Override
   public OptionalInt leader() {
     int leader = members.leader();
     return leader == Members.NO_LEADER ? OptionalInt.empty() : OptionalInt.of(leader);
@@ -117,6 +106,7 @@ public final class EmbeddedCluster implements AutoCloseable {
    *
    * @throws EmbeddedException if the timeout expires or the thread is interrupted
    */
+  @Override
   public int awaitLeader() {
     await("leader", () -> leader().isPresent());
     return leader().orElseGet(this::awaitLeader);
@@ -127,6 +117,7 @@ public final class EmbeddedCluster implements AutoCloseable {
    *
    * @throws EmbeddedException if the timeout expires or the thread is interrupted
    */
+  @Override
   public void awaitServing() {
     await("ready cluster", () -> leader().isPresent() && members.allServe());
   }
@@ -146,28 +137,22 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  /** Shuts a member down gracefully. A leader transfers its leadership first. */
+  @Override
   public void stop(int member) {
     members.stop(member);
   }
 
-  /**
-   * Stops a member abruptly, without transferring leadership or completing calls. This simulates a
-   * process crash, not a power failure, so everything that the member wrote to its disk is kept.
-   */
+  @Override
   public void kill(int member) {
     members.kill(member);
   }
 
-  /** Restarts a stopped or killed member with its previous data and ports. */
+  @Override
   public void restart(int member) {
     members.start(member);
   }
 
-  /**
-   * Heals all partitions, resumes paused members, restarts stopped members, and waits until all
-   * members serve requests.
-   */
+  @Override
   public void restore() {
     heal();
     forEachMember(members::resume);
@@ -175,48 +160,34 @@ public final class EmbeddedCluster implements AutoCloseable {
     awaitServing();
   }
 
-  /**
-   * Suspends all threads of a member and keeps its connections open, like SIGSTOP. The member's
-   * clock keeps running.
-   */
+  @Override
   public void pause(int member) {
     members.pause(member);
   }
 
+  @Override
   public void resume(int member) {
     members.resume(member);
   }
 
   /** Drops all messages from one member to another, in that direction only. */
+  @Override
   public void cut(int from, int to) {
     members.cut(from, to);
   }
 
-  /** Partitions a member from all other members, in both directions. Clients can still reach it. */
-  public void isolate(int member) {
-    partition(List.of(member));
-  }
-
-  /** Partitions the given members from the remaining members, in both directions. */
-  public void partition(Collection<Integer> side) {
-    for (int one = 0; one < size(); one++) {
-      for (int other = 0; other < size(); other++) {
-        if (side.contains(one) != side.contains(other)) {
-          cut(one, other);
-        }
-      }
-    }
-  }
-
-  /** Heals all partitions and cut links. */
+  @Override
   public void heal() {
+    clientLinks.heal();
     members.heal();
   }
 
-  /**
-   * Returns the number of messages dropped by partitions and cut links. A test can use it to verify
-   * that a partition had an effect.
-   */
+  @Override
+  public ClientLink newClientLink() {
+    return clientLinks.open(endpoints);
+  }
+
+  @Override
   public long lostMessages() {
     return members.lostMessages();
   }
@@ -224,6 +195,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   /** Stops all members immediately. In-memory data is discarded. */
   @Override
   public void close() {
+    clientLinks.close();
     members.close();
   }
 }

@@ -1,7 +1,9 @@
 package dev.keelson.testcontainers;
 
+import com.github.dockerjava.api.command.InspectContainerResponse;
 import java.time.Duration;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
@@ -26,7 +28,10 @@ public final class KeelsonContainer extends GenericContainer<KeelsonContainer> {
 
   static final int CLIENT_PORT = 2379;
   static final int PEER_PORT = 2380;
-  private static final Duration STARTS_WITHIN = Duration.ofMinutes(2);
+  static final Duration STARTS_WITHIN = Duration.ofMinutes(2);
+
+  private volatile @Nullable String stableEndpoint;
+  private volatile @Nullable InspectContainerResponse restarted;
 
   /** Creates a container from the default image, {@link #IMAGE}. */
   public KeelsonContainer() {
@@ -56,6 +61,30 @@ public final class KeelsonContainer extends GenericContainer<KeelsonContainer> {
    * container must be started.
    */
   public String endpoint() {
+    String stable = stableEndpoint;
+    return stable == null ? publishedEndpoint() : stable;
+  }
+
+  /** Docker publishes another port at each start. */
+  String publishedEndpoint() {
     return getHost() + ":" + getMappedPort(CLIENT_PORT);
+  }
+
+  void stableEndpoint(@Nullable String endpoint) {
+    stableEndpoint = endpoint;
+  }
+
+  /** Starts the stopped container again, with its data. */
+  void startAgain() {
+    getDockerClient().startContainerCmd(getContainerId()).exec();
+    restarted = getCurrentContainerInfo();
+  }
+
+  @Override
+  public InspectContainerResponse getContainerInfo() {
+    var latest = restarted;
+    return latest != null && latest.getId().equals(getContainerId())
+        ? latest
+        : super.getContainerInfo();
   }
 }

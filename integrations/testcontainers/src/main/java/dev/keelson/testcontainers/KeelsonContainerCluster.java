@@ -1,6 +1,15 @@
 package dev.keelson.testcontainers;
 
+import dev.keelson.faults.ClientLink;
+import dev.keelson.faults.ClientLinks;
+import dev.keelson.faults.TestCluster;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.testcontainers.containers.Network;
@@ -11,10 +20,25 @@ import org.testcontainers.utility.DockerImageName;
 /**
  * A Keelson cluster whose members run in containers on a dedicated network. All members serve
  * requests when {@link #start} returns.
+ *
+ * <p>You can stop, kill, pause and partition members, and cut off a client. A partition runs a
+ * short-lived container of the same image with the capability {@code NET_ADMIN}. The members get no
+ * extra privilege. Methods that wait throw {@link IllegalStateException} after two minutes, or if
+ * the thread is interrupted. Fault injection is thread-safe.
  */
-public final class KeelsonContainerCluster implements Startable {
+public final class KeelsonContainerCluster implements Startable, TestCluster {
+  private static final long POLL_NANOS = 50_000_000;
+
   private final Network network = Network.newNetwork();
-  private final List<KeelsonContainer> members;
+  private final List<ContainerMember> members;
+  private final Set<Cut> cuts = new HashSet<>();
+
+  /** Includes the link behind {@link #endpoints}, which follows a member to its new port. */
+  private final ClientLinks clientLinks = new ClientLinks();
+
+  private boolean started;
+
+  private record Cut(int from, int to) {}
 
   /**
    * Creates a cluster from the default image, {@link KeelsonContainer#IMAGE}.
@@ -40,7 +64,7 @@ public final class KeelsonContainerCluster implements Startable {
             .collect(Collectors.joining(","));
     this.members =
         IntStream.rangeClosed(1, members)
-            .mapToObj(number -> member(image, name(number), all))
+            .mapToObj(number -> new ContainerMember(member(image, name(number), all)))
             .toList();
   }
 
@@ -65,34 +89,180 @@ public final class KeelsonContainerCluster implements Startable {
 
   /** Sets a server flag for all members. */
   public KeelsonContainerCluster withFlag(String name, String value) {
-    members.forEach(member -> member.withFlag(name, value));
+    members().forEach(member -> member.withFlag(name, value));
     return this;
   }
 
-  /**
-   * Returns the containers in the order of {@link #endpoints}, for example so that a test can pause
-   * one.
-   */
+  /** Returns the containers in the order of {@link #endpoints}. */
   public List<KeelsonContainer> members() {
-    return members;
+    return members.stream().map(ContainerMember::container).toList();
   }
 
-  /** Returns the client endpoints that are reachable from the host, as {@code host:port}. */
+  /**
+   * Returns the client endpoints that are reachable from the host, as {@code host:port}. They stay
+   * valid when a member restarts.
+   */
+  @Override
   public List<String> endpoints() {
-    return members.stream().map(KeelsonContainer::endpoint).toList();
+    return members().stream().map(KeelsonContainer::endpoint).toList();
+  }
+
+  @Override
+  public int size() {
+    return members.size();
   }
 
   /**
    * Starts all members in parallel, because no member serves requests until a majority is running.
    */
   @Override
-  public void start() {
-    Startables.deepStart(members).join();
+  public synchronized void start() {
+    Startables.deepStart(members()).join();
+    if (!started) {
+      started = true;
+      List<String> stable = newClientLink().endpoints();
+      for (int member = 0; member < size(); member++) {
+        members().get(member).stableEndpoint(stable.get(member));
+      }
+    }
   }
 
   @Override
-  public void stop() {
-    members.forEach(KeelsonContainer::stop);
+  public synchronized void stop() {
+    started = false;
+    cuts.clear();
+    clientLinks.close();
+    for (var member : members) {
+      member.container().stop();
+      member.container().stableEndpoint(null);
+      member.routes().reset();
+    }
     network.close();
+  }
+
+  @Override
+  public synchronized void stop(int member) {
+    members.get(member).stop();
+  }
+
+  @Override
+  public synchronized void kill(int member) {
+    members.get(member).kill();
+  }
+
+  @Override
+  public synchronized void restart(int member) {
+    ContainerMember restarted = members.get(member);
+    if (!restarted.isUp()) {
+      restarted.startPaused();
+      try {
+        applyCuts();
+      } finally {
+        restarted.resume();
+      }
+      await("member " + member + " to start", restarted::isLive);
+    }
+  }
+
+  @Override
+  public synchronized void pause(int member) {
+    members.get(member).pause();
+  }
+
+  @Override
+  public synchronized void resume(int member) {
+    members.get(member).resume();
+  }
+
+  /**
+   * Drops all packets from one member to another. These include TCP acknowledgments, so the other
+   * direction soon stalls too.
+   */
+  @Override
+  public synchronized void cut(int from, int to) {
+    cuts.add(new Cut(Objects.checkIndex(from, size()), Objects.checkIndex(to, size())));
+    applyCuts();
+  }
+
+  @Override
+  public synchronized void heal() {
+    clientLinks.heal();
+    cuts.clear();
+    applyCuts();
+  }
+
+  private void applyCuts() {
+    List<String> addresses = members.stream().map(one -> one.isUp() ? one.address() : "").toList();
+    for (int member = 0; member < size(); member++) {
+      var blocked = new HashSet<String>();
+      for (int to = 0; to < size(); to++) {
+        if (to != member && cuts.contains(new Cut(member, to)) && !addresses.get(to).isEmpty()) {
+          blocked.add(addresses.get(to));
+        }
+      }
+      if (!addresses.get(member).isEmpty()) {
+        members.get(member).routes().block(blocked);
+      }
+    }
+  }
+
+  /** Returns the number of IP packets that partitions and cut links have dropped. */
+  @Override
+  public synchronized long lostMessages() {
+    members.stream().filter(ContainerMember::isUp).forEach(member -> member.routes().count());
+    return members.stream().mapToLong(member -> member.routes().lostPackets()).sum();
+  }
+
+  @Override
+  public ClientLink newClientLink() {
+    return clientLinks.open(size(), member -> members.get(member).container().publishedEndpoint());
+  }
+
+  @Override
+  public synchronized void restore() {
+    heal();
+    members.forEach(ContainerMember::resume);
+    IntStream.range(0, size()).forEach(this::restart);
+    awaitServing();
+  }
+
+  @Override
+  public boolean isUp(int member) {
+    return members.get(member).isUp();
+  }
+
+  @Override
+  public OptionalInt leader() {
+    return IntStream.range(0, size()).filter(member -> members.get(member).isLeader()).findFirst();
+  }
+
+  @Override
+  public int awaitLeader() {
+    await("a leader", () -> leader().isPresent());
+    return leader().orElseGet(this::awaitLeader);
+  }
+
+  @Override
+  public void awaitServing() {
+    await(
+        "a ready cluster",
+        () ->
+            leader().isPresent()
+                && members.stream()
+                    .filter(ContainerMember::isActive)
+                    .allMatch(ContainerMember::isReady));
+  }
+
+  private static void await(String what, BooleanSupplier condition) {
+    long deadline = System.nanoTime() + KeelsonContainer.STARTS_WITHIN.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IllegalStateException("timed out waiting for " + what);
+      }
+      if (Thread.currentThread().isInterrupted()) {
+        throw new IllegalStateException("interrupted while waiting for " + what);
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.embedded.EmbeddedCluster;
+import dev.keelson.faults.ClientLink;
 import java.lang.reflect.ParameterizedType;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,8 @@ import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * The JUnit extension that implements {@link KeelsonCluster}. A cluster is closed after the
- * annotated class or test. An injected client is closed after the class or test that received it.
+ * annotated class or test. An injected client or link is closed after the class or test that
+ * received it.
  */
 public final class ClusterExtension
     implements BeforeAllCallback, BeforeEachCallback, ParameterResolver {
@@ -63,10 +65,15 @@ public final class ClusterExtension
   }
 
   /** Returns the context's resource of this type, which is closed with the context. */
-  @SuppressWarnings("deprecation") // JUnit 5 lacks the replacement
   private static <T extends AutoCloseable> T resource(
       ExtensionContext context, Class<T> type, Supplier<T> opener) {
-    var key = List.of(type, context.getUniqueId());
+    return resource(context, type, type, opener);
+  }
+
+  @SuppressWarnings("deprecation") // JUnit 5 lacks the replacement
+  private static <T extends AutoCloseable> T resource(
+      ExtensionContext context, Object name, Class<T> type, Supplier<T> opener) {
+    var key = List.of(name, context.getUniqueId());
     Resource stored =
         context
             .getStore(NAMESPACE)
@@ -88,6 +95,7 @@ public final class ClusterExtension
     Class<?> type = parameter.getParameter().getType();
     return type == EmbeddedCluster.class
         || type == KeelsonClient.class
+        || type == ClientLink.class
         || (parameter.isAnnotated(Endpoints.class) && isListOfStrings(parameter));
   }
 
@@ -104,6 +112,9 @@ public final class ClusterExtension
     Class<?> type = parameter.getParameter().getType();
     if (type == EmbeddedCluster.class) {
       return cluster;
+    }
+    if (type == ClientLink.class) {
+      return resource(context, parameter.getParameter(), ClientLink.class, cluster::newClientLink);
     }
     return type == KeelsonClient.class ? client(opened, context) : cluster.endpoints();
   }

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  *       pause and partition members.
  *   <li>{@link dev.keelson.client.KeelsonClient}: a client for all members, which the extension
  *       closes.
+ *   <li>{@link dev.keelson.faults.ClientLink}: endpoints for a client that the test can cut off.
+ *       Each parameter is a separate link, which the extension closes.
  *   <li>{@code List<String>} annotated with {@link Endpoints}: the client endpoints.
  * </ul>
  *

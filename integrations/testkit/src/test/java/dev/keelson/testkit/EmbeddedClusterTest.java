@@ -248,7 +248,9 @@ class EmbeddedClusterTest {
 
   @Test
   void closingLeavesNoThreadBehind() {
-    EmbeddedCluster.start(3).close();
+    try (var cluster = EmbeddedCluster.start(3)) {
+      cluster.newClientLink().cut();
+    }
 
     await().atMost(LONG).untilAsserted(() -> assertThat(memberThreads()).isEmpty());
   }

@@ -6,6 +6,7 @@ import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.KeyValue;
 import dev.keelson.embedded.EmbeddedCluster;
+import dev.keelson.faults.ClientLink;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -28,10 +29,12 @@ class KeelsonClusterTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 
   private final EmbeddedCluster shared;
+  private final ClientLink link;
   private long lease;
 
-  KeelsonClusterTest(EmbeddedCluster cluster) {
+  KeelsonClusterTest(EmbeddedCluster cluster, ClientLink link) {
     this.shared = cluster;
+    this.link = link;
   }
 
   @BeforeAll
@@ -66,6 +69,7 @@ class KeelsonClusterTest {
     put(client, "k", "two of three");
     cluster.isolate(1);
     cluster.pause(2);
+    link.cut();
     assertThat(cluster.isUp(0)).isFalse();
   }
 
@@ -74,6 +78,9 @@ class KeelsonClusterTest {
   void findsAllMembersUpAgain(EmbeddedCluster cluster, KeelsonClient client) {
     assertThat(List.of(cluster.isUp(0), cluster.isUp(1), cluster.isUp(2))).containsOnly(true);
     put(client, "k", "all three");
+    try (var linked = KeelsonClient.builder().endpoints(link.endpoints()).build()) {
+      put(linked, "k", "through the link");
+    }
   }
 
   @Test

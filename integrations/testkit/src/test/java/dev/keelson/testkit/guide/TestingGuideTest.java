@@ -21,7 +21,10 @@ class TestingGuideTest {
   void everySnippetOfTheGuideIsThatOfTheExamples() throws IOException {
     var examples =
         List.of(
-            HERE.resolve("TestingGuideTest.java"), HERE.resolve("FailoverTest.java"), CONTAINERS);
+            HERE.resolve("TestingGuideTest.java"),
+            HERE.resolve("FailoverTest.java"),
+            HERE.resolve("UnknownOutcomeTest.java"),
+            CONTAINERS);
     new Guide(
             Path.of(System.getProperty("keelson.root"), "docs", "start", "embedded-and-tests.md"),
             examples)
