@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Operators' requests for a full backup. Any thread adds them, and the writer's serves them. */
 final class BackupRequests {
@@ -13,6 +14,9 @@ final class BackupRequests {
 
   private final BlockingQueue<Request> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
   private final List<Request> running = new ArrayList<>();
+
+  /** Whether changes are wanted at once, even during a full backup. */
+  final AtomicBoolean isUrgent = new AtomicBoolean();
 
   private record Request(boolean acceptsRollback, CompletableFuture<String> file) {}
 

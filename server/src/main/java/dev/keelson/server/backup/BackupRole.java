@@ -78,6 +78,12 @@ final class BackupRole {
     return !shared;
   }
 
+  void requireWriter() throws IOException {
+    if (!writes()) {
+      throw new CancelledException("another member writes to this location");
+    }
+  }
+
   /** Whether it is a follower that writes. Thread-safe. */
   boolean isExclusive() {
     return sharing == Sharing.EXCLUSIVE;

@@ -40,7 +40,7 @@ final class BackupWriter {
   private final BackupSchedule schedule;
   private final RestorabilityCheck check;
   private final Retention retention;
-  private final BackupRequests requests = new BackupRequests();
+  final BackupRequests requests = new BackupRequests();
 
   /** The streams of this cluster's timeline. */
   private final Set<String> ours = new HashSet<>();
@@ -57,7 +57,6 @@ final class BackupWriter {
   private volatile PartHead lastHead = PartHead.getDefaultInstance();
   private volatile boolean hasBackup = true;
   private volatile Latest latest = new Latest(0, 0);
-  private volatile boolean asked;
 
   BackupWriter(
       ChangeStream.Context context,
@@ -95,23 +94,6 @@ final class BackupWriter {
 
   Latest latest() {
     return latest;
-  }
-
-  BackupRequests requests() {
-    return requests;
-  }
-
-  /** Changes are saved at once, even during a full backup. */
-  void ask() {
-    asked = true;
-  }
-
-  void clearAsked() {
-    asked = false;
-  }
-
-  boolean isAsked() {
-    return asked;
   }
 
   /** False while a backup awaits its retry, or the choice of a stream is open. */
@@ -262,7 +244,7 @@ final class BackupWriter {
   /** Changes are still saved while full backups fail, as on a nearly full disk. */
   private void tryBackup(ChangeStream stream, boolean withTrial) throws CancelledException {
     try {
-      requireSameWriter();
+      role.requireWriter();
       // A member cannot read encrypted backups.
       if (withTrial && context.recipients().isEmpty()) {
         trial.runIfDue(stream.id(), latest.bytes(), source.epochSeconds().getAsLong(), this::pace);
@@ -316,26 +298,19 @@ final class BackupWriter {
   private void keepUp() throws IOException {
     health.progress();
     role.requireUnchanged(0);
-    if (asked || source.clock().nanoTime() - changesDueNanos >= 0) {
-      asked = false;
+    if (requests.isUrgent.getAndSet(false) || source.clock().nanoTime() - changesDueNanos >= 0) {
       saveChangesDuringBackup();
     }
   }
 
   private void saveChangesDuringBackup() throws IOException {
-    requireSameWriter();
+    role.requireWriter();
     var outcome = append(changes.orElseThrow());
     if (outcome == Outcome.OVERTAKEN) {
       throw new CancelledException("another member has added to these backups");
     }
     if (outcome != Outcome.SAVED) {
       throw new IOException("a compaction removed changes that were not saved in time");
-    }
-  }
-
-  private void requireSameWriter() throws IOException {
-    if (!role.writes()) {
-      throw new CancelledException("another member writes to this location");
     }
   }
 

@@ -98,8 +98,8 @@ public final class Backups extends ReportingRound implements AutoCloseable {
 
   /** Writes a full backup, and returns its name. That is empty if this member is not a writer. */
   public CompletableFuture<String> request(boolean acceptRollback) {
-    var file = writer.requests().add(acceptRollback);
-    writer.ask();
+    var file = writer.requests.add(acceptRollback);
+    writer.requests.isUrgent.set(true);
     worker.wake();
     return file;
   }
@@ -156,7 +156,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
    */
   public boolean letsGo(long compactRevision) {
     if (hold.request(compactRevision)) {
-      writer.ask();
+      writer.requests.isUrgent.set(true);
       worker.wake();
     }
     boolean allowed = hold.allows(compactRevision);
@@ -169,7 +169,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
 
   @Override
   public long run() {
-    writer.clearAsked();
+    writer.requests.isUrgent.set(false);
     health.progress();
     try {
       long nanos = step();
@@ -179,7 +179,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
       }
       return nanos;
     } catch (BackupRole.CancelledException e) {
-      writer.requests().fail(e);
+      writer.requests.fail(e);
       log.info("backup cancelled place={} reason={}", place, e.getMessage());
       return SECOND_NANOS;
     } catch (IOException | RuntimeException | LinkageError e) {
@@ -211,8 +211,8 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   /** Watches what the leader writes, for the metrics and for compactions. */
   private long follow() throws IOException {
     writer.suspend();
-    if (role.isDecided() && writer.requests().begin()) {
-      writer.requests().complete("");
+    if (role.isDecided() && writer.requests.begin()) {
+      writer.requests.complete("");
     }
     health.saved(-1);
     long now = source.clock().nanoTime();
@@ -232,7 +232,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
 
   @Override
   public boolean hasWork() {
-    return writer.isAsked();
+    return writer.requests.isUrgent.get();
   }
 
   /** Saves the last changes: this may be the last time that the member runs. */

@@ -175,11 +175,9 @@ public final class Coverage {
       }
     }
     stream.scanRest();
-    for (ChangesFile file : stream.changes()) {
-      if (!stream.hasPredecessor(file) && !file.equals(stream.changes().getFirst())) {
-        String hole = "follows a file that is missing or was never written";
-        problems.add(new Problem(file.name(), hole, true));
-      }
+    for (ChangesFile file : stream.planFrom(0).afterGap()) {
+      problems.add(
+          new Problem(file.name(), "follows a file that is missing or was never written", true));
     }
     problems.addAll(stream.problems());
     inexact.addAll(pieces);

@@ -18,10 +18,10 @@ final class HeadCache implements RestorePlan.Heads {
 
   @Override
   public Optional<PartHead> first(ChangesFile file) throws IOException {
-    var head =
-        firstHeads.containsKey(file) ? firstHeads.get(file) : PartReader.firstHead(place, file);
-    firstHeads.put(file, head);
-    return head;
+    if (!firstHeads.containsKey(file)) {
+      firstHeads.put(file, PartReader.firstHead(place, file));
+    }
+    return firstHeads.getOrDefault(file, Optional.empty());
   }
 
   @Override

@@ -124,11 +124,7 @@ final class Replay implements SavedStream.PartConsumer {
 
   @Override
   public boolean begin(ChangesFile next, boolean isAfterGap) {
-    if (isAfterGap && file.isPresent()) {
-      lost();
-    } else if (isAfterGap) {
-      lost = true;
-    }
+    lost |= isAfterGap && (file.isEmpty() || !isBeforeBase());
     file = Optional.of(next);
     if (next.after() > cursor.complete()) {
       continuations.add(next.after());
@@ -140,10 +136,12 @@ final class Replay implements SavedStream.PartConsumer {
 
   @Override
   public void lost() {
-    // A growing file that began before the backup ends with it; the backup has its state.
-    boolean beforeBase =
-        atBase && stream.place().filesGrow() && file.orElseThrow().after() < base.revision();
-    lost |= !beforeBase;
+    lost |= !isBeforeBase();
+  }
+
+  /** A growing file that began before the backup ends with it; the backup has its state. */
+  private boolean isBeforeBase() {
+    return atBase && stream.place().filesGrow() && file.orElseThrow().after() < base.revision();
   }
 
   @Override

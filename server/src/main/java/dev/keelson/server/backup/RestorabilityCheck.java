@@ -1,6 +1,7 @@
 package dev.keelson.server.backup;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.toSet;
 
 import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -209,9 +211,9 @@ final class RestorabilityCheck {
     int inherited = place.filesGrow() ? current.number() - 1 : stream.lastInherited();
     Predicate<ChangesFile> isOwn =
         file -> file.writer() == current.writer() && file.number() > inherited;
-    long own =
-        listed.keySet().stream().filter(isOwn).filter(f -> f.number() > lastUnneeded).count();
-    if (own < current.number() - Math.max(inherited, lastUnneeded)) {
+    int first = Math.max(inherited, lastUnneeded) + 1;
+    var own = listed.keySet().stream().filter(isOwn).map(ChangesFile::number).collect(toSet());
+    if (!IntStream.rangeClosed(first, current.number()).allMatch(own::contains)) {
       return problem(current.name(), "or a file before it is missing");
     }
     var plan = plan(listed, revision, current);
@@ -222,19 +224,19 @@ final class RestorabilityCheck {
     var damage = Optional.<Problem>empty();
     for (int i = 0; i < files.size(); i++) {
       var file = files.get(i);
-      var stored = requireNonNull(listed.get(file));
       isStrict |= isOwn.test(file);
       boolean followsLoss = damage.isPresent() || plan.afterGap().contains(file);
-      // An idle cluster has any number of files at one revision, which add nothing.
+      // An idle cluster has any number of small files at one revision, which add nothing.
       if (!isStrict
           && !followsLoss
-          && stored.bytes() < Replay.SPLIT_BYTES
-          && i + 1 < files.size()
-          && files.get(i + 1).after() == file.after()) {
+          && i + 2 < files.size()
+          && files.get(i + 2).after() == file.after()
+          && files.subList(i, i + 2).stream()
+              .allMatch(each -> requireNonNull(listed.get(each)).bytes() < Replay.SPLIT_BYTES)) {
         continue;
       }
       boolean grows = place.filesGrow() && file.equals(current);
-      var scan = scan(file, stored, grows, progress);
+      var scan = scan(file, requireNonNull(listed.get(file)), grows, progress);
       boolean lacksStart =
           followsLoss && !isOwn.test(file) && !place.filesGrow() && scan.mayContinueRevision();
       if (file.after() > reached || (file.after() == reached && lacksStart)) {

@@ -4,6 +4,7 @@ import dev.keelson.api.backup.PartHead;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -81,7 +82,7 @@ record RestorePlan(List<ChangesFile> files, Set<ChangesFile> unknown, Set<Change
         files.stream()
             .filter(file -> !numbers.contains(file.number() - 1))
             .filter(f -> !f.equals(f.after() < revision ? files.getFirst() : listing.getFirst()))
-            .collect(Collectors.toSet());
+            .collect(Collectors.toCollection(LinkedHashSet::new));
     return new RestorePlan(List.copyOf(files), unknown, afterGap);
   }
 }

@@ -35,7 +35,6 @@ final class SavedStream {
   private final String id;
   private final List<BackupFile> backups;
   private final List<ChangesFile> changes;
-  private final Set<Integer> numbers;
   private final HeadCache heads;
   private PartHead identity = PartHead.getDefaultInstance();
   private boolean hasParts;
@@ -96,7 +95,6 @@ final class SavedStream {
     this.backups = backups;
     this.changes = changes;
     this.heads = new HeadCache(place);
-    this.numbers = changes.stream().map(ChangesFile::number).collect(Collectors.toSet());
   }
 
   /** The streams of a location without its folders, also those that have change files only. */
@@ -208,11 +206,6 @@ final class SavedStream {
 
   boolean sharesWriterWith(SavedStream other) {
     return writers().stream().anyMatch(other.writers()::contains);
-  }
-
-  /** Whether the file that was written just before this one is there. */
-  boolean hasPredecessor(ChangesFile file) {
-    return numbers.contains(file.number() - 1);
   }
 
   /** The oldest backup; without backups, the beginning of the changes. */

@@ -60,9 +60,10 @@ final class TimeSearch implements SavedStream.PartConsumer {
       search.stream = stream;
       search.lost();
       int index = 0;
-      for (ChangesFile file : stream.changes()) {
-        stream.readAhead(stream.changes(), index++, Long.MAX_VALUE);
-        if (!stream.hasPredecessor(file)) {
+      var plan = stream.planFrom(0);
+      for (ChangesFile file : plan.files()) {
+        stream.readAhead(plan.files(), index++, Long.MAX_VALUE);
+        if (plan.afterGap().contains(file)) {
           search.lost();
         }
         new ChangesScan(stream.place(), file, unused -> {}).check(search);

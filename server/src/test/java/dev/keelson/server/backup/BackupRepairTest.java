@@ -152,9 +152,9 @@ class BackupRepairTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  @CsvSource({"false,keep", "false,delete", "false,truncate", "true,keep", "true,delete"})
   void lossOfTheStartOfALargeTransactionIsFoundAfterAFailover(
-      boolean encrypted, boolean isLost, @TempDir Path other) throws IOException {
+      boolean encrypted, String how, @TempDir Path other) throws IOException {
     var key = encrypted ? AgeKey.generate(other.resolve("key")).recipients() : Recipients.NONE;
     var location = new BackupLocation.Directory(other.resolve("bucket"));
     var writer =
@@ -166,8 +166,9 @@ class BackupRepairTest {
     writer.runAfter(HOUR);
     writer.putAll(List.of("a", "b"), "x".repeat(1 << 20));
     writer.runAfter(1);
+    boolean isLost = !how.equals("keep");
     if (isLost) {
-      Files.delete(location.path().resolve(writer.files("changes-").reversed().get(1)));
+      damage(location.path().resolve(writer.files("changes-").reversed().get(1)), how);
     }
     var backups = writer.files("keelson-");
 
