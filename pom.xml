@@ -24,6 +24,7 @@
     <module>common/etcd-files</module>
     <module>common/console</module>
     <module>server</module>
+    <module>integrations/faults</module>
     <module>integrations/embedded</module>
     <module>tools/simulation</module>
     <module>tools/bench</module>
@@ -152,6 +153,11 @@
       <dependency>
         <groupId>dev.keelson</groupId>
         <artifactId>keelson-embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.keelson</groupId>
+        <artifactId>keelson-faults</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -68,7 +68,7 @@ shards_of_changed_paths() {
   ! has_changed "$1" common/console || echo console-extended
   ! has_changed "$1" deploy/helm cli/src/main/java/dev/keelson/cli/pod || echo helm
   ! has_changed "$1" deploy/package deploy/package.sh cli/src/main/dist || echo packages
-  ! has_changed "$1" Dockerfile 'docker-compose*' deploy/compose.sh integrations/testcontainers \
+  ! has_changed "$1" Dockerfile 'docker-compose*' deploy/compose.sh integrations/faults integrations/testcontainers \
     deploy/compose-chaos deploy/chaos examples/fencing chaos-tests/src/main || echo containers
   ! has_changed "$1" examples/outside integrations/spring-boot-starter || echo libraries
   ! has_changed "$1" tools/native || printf '%s\n' native-{build,commands,members}

@@ -35,6 +35,11 @@
       </dependency>
       <dependency>
         <groupId>dev.keelson</groupId>
+        <artifactId>keelson-faults</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.keelson</groupId>
         <artifactId>keelson-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -354,8 +354,10 @@ class ArchitectureTest {
                 resideInAnyPackage(BASE + "server.bootstrap..", BASE + "server.replication.."))
             .as("commands use neither startup nor replication")
             .because("server.admin offers what they may do with a member's data"),
-        knowsOnly("embedded", "embedded", "server", "api", "raft", "machine", "storage", "tls"),
-        knowsOnly("testkit", "testkit", "embedded", "client"),
+        knowsOnly("faults", "faults"),
+        knowsOnly(
+            "embedded", "embedded", "faults", "server", "api", "raft", "machine", "storage", "tls"),
+        knowsOnly("testkit", "testkit", "embedded", "faults", "client"),
         knowsOnly("spring.boot", "spring", "client", "api", "embedded", "testcontainers"),
         knowsOnly("spring.cloud", "spring.cloud", "client"),
         knowsOnly("spring.integration", "spring.integration", "client"),
