@@ -85,7 +85,10 @@ final class RestorabilityCheck {
 
   /** The numbers of a stream's files start again if all of them were deleted. */
   void streamOpened(ChangeStream stream) {
-    lastUnneeded = stream.file().number() <= lastUnneeded ? 0 : lastUnneeded;
+    if (stream.file().number() <= lastUnneeded) {
+      lastUnneeded = 0;
+      dueNanos = source.clock().nanoTime(); // the store may no longer have the lost changes
+    }
   }
 
   /** Starts over, because another member may have written in the meantime. */

@@ -266,6 +266,21 @@ class BackupRepairTest {
   }
 
   @Test
+  void lossOfCompactedChangesIsRepairedWithoutWaitingForTheNextCheck() throws IOException {
+    member.compact(7);
+    member.runAfter(5);
+    assertThat(member.removeCompacted()).isTrue();
+    for (String name : member.files("changes-")) {
+      Files.delete(directory.resolve(name));
+    }
+
+    member.runAfter(1);
+    member.runAfter(1);
+
+    assertThat(member.files("keelson-")).hasSize(2);
+  }
+
+  @Test
   void emptyLastFileIsNotListedWithTheEpochAsItsTime() throws IOException {
     Files.createFile(
         directory.resolve(new ChangesFile(member.backups().stream(), 9, 9, 11).name()));
