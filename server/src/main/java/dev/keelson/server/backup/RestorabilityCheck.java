@@ -136,6 +136,8 @@ final class RestorabilityCheck {
     if (base == null || !hasBase) {
       base = backups.getLast();
       lastUnneeded = 0;
+    } else if (!backups.isEmpty() && backups.getLast().revision() > base.revision()) {
+      base = backups.getLast(); // its upload has failed, but has arrived nevertheless
     }
     var stored = BackupFile.list(place).get(base);
     var fault =

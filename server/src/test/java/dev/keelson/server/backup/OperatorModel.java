@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -218,7 +219,10 @@ public final class OperatorModel implements OperatedCluster.Site {
     cluster.members.forEach(Member::catchUp);
   }
 
-  private void add(OperatedCluster cluster) {
+  private void add(OperatedCluster cluster) throws IOException {
+    faults.deliver();
+    var disks = new HashSet<>(Set.of(cluster.firstDisk()));
+    faults.delaysUploads = running.stream().allMatch(other -> disks.add(other.firstDisk()));
     if (running.size() == MAX_CLUSTERS || random.nextInt(3) == 0) {
       running.remove(random.nextInt(running.size())).close();
     }
