@@ -47,7 +47,10 @@ public interface TestCluster {
    */
   void kill(int member);
 
-  /** Restarts a stopped or killed member with its previous data and endpoint. */
+  /**
+   * Restarts a stopped or killed member with its previous data. An embedded member keeps its
+   * endpoint, but a container gets a new one. The endpoints of client links never change.
+   */
   void restart(int member);
 
   /**

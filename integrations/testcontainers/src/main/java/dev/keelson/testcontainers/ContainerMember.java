@@ -125,7 +125,7 @@ final class ContainerMember {
 
   private Optional<String> get(String path) {
     try {
-      var url = URI.create("http://" + container.publishedEndpoint() + path).toURL();
+      var url = URI.create("http://" + container.endpoint() + path).toURL();
       var connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
       connection.setConnectTimeout(RESPONSE_MILLIS);
       connection.setReadTimeout(RESPONSE_MILLIS);

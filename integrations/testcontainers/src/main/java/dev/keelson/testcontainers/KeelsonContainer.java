@@ -30,7 +30,6 @@ public final class KeelsonContainer extends GenericContainer<KeelsonContainer> {
   static final int PEER_PORT = 2380;
   static final Duration STARTS_WITHIN = Duration.ofMinutes(2);
 
-  private volatile @Nullable String stableEndpoint;
   private volatile @Nullable InspectContainerResponse restarted;
 
   /** Creates a container from the default image, {@link #IMAGE}. */
@@ -61,20 +60,10 @@ public final class KeelsonContainer extends GenericContainer<KeelsonContainer> {
    * container must be started.
    */
   public String endpoint() {
-    String stable = stableEndpoint;
-    return stable == null ? publishedEndpoint() : stable;
-  }
-
-  /** Docker publishes another port at each start. */
-  String publishedEndpoint() {
     return getHost() + ":" + getMappedPort(CLIENT_PORT);
   }
 
-  void stableEndpoint(@Nullable String endpoint) {
-    stableEndpoint = endpoint;
-  }
-
-  /** Starts the stopped container again, with its data. */
+  /** Starts the stopped container again, with its data. Docker maps its ports again. */
   void startAgain() {
     getDockerClient().startContainerCmd(getContainerId()).exec();
     restarted = getCurrentContainerInfo();

@@ -32,11 +32,7 @@ public final class KeelsonContainerCluster implements Startable, TestCluster {
   private final Network network = Network.newNetwork();
   private final List<ContainerMember> members;
   private final Set<Cut> cuts = new HashSet<>();
-
-  /** Includes the link behind {@link #endpoints}, which follows a member to its new port. */
   private final ClientLinks clientLinks = new ClientLinks();
-
-  private boolean started;
 
   private record Cut(int from, int to) {}
 
@@ -99,8 +95,9 @@ public final class KeelsonContainerCluster implements Startable, TestCluster {
   }
 
   /**
-   * Returns the client endpoints that are reachable from the host, as {@code host:port}. They stay
-   * valid when a member restarts.
+   * Returns the client endpoints that are reachable from the host, as {@code host:port}. Docker
+   * maps a new port when a member restarts, so a client that outlives a restart needs the endpoints
+   * of {@link #newClientLink}.
    */
   @Override
   public List<String> endpoints() {
@@ -118,23 +115,14 @@ public final class KeelsonContainerCluster implements Startable, TestCluster {
   @Override
   public synchronized void start() {
     Startables.deepStart(members()).join();
-    if (!started) {
-      started = true;
-      List<String> stable = newClientLink().endpoints();
-      for (int member = 0; member < size(); member++) {
-        members().get(member).stableEndpoint(stable.get(member));
-      }
-    }
   }
 
   @Override
   public synchronized void stop() {
-    started = false;
     cuts.clear();
     clientLinks.close();
     for (var member : members) {
       member.container().stop();
-      member.container().stableEndpoint(null);
       member.routes().reset();
     }
     network.close();
@@ -215,7 +203,7 @@ public final class KeelsonContainerCluster implements Startable, TestCluster {
 
   @Override
   public ClientLink newClientLink() {
-    return clientLinks.open(size(), member -> members.get(member).container().publishedEndpoint());
+    return clientLinks.open(size(), member -> members.get(member).container().endpoint());
   }
 
   @Override

@@ -123,11 +123,12 @@ class KeelsonContainerTest {
   }
 
   @Test
-  void memberKeepsItsDataAndEndpointThroughFaults() {
+  void memberKeepsItsDataAndLinksThroughFaults() {
     try (var cluster = new KeelsonContainerCluster(1)) {
       cluster.start();
       var container = cluster.members().get(0);
-      try (var client = client(cluster.endpoint(0))) {
+      assertHasMappedEndpoint(cluster);
+      try (var client = client(cluster.newClientLink().endpoints().get(0))) {
         client.kv().put("k", "v");
 
         cluster.pause(0);
@@ -151,9 +152,18 @@ class KeelsonContainerTest {
             .isNotEqualTo(137);
         cluster.restore();
         assertThat(client.kv().get("k")).isPresent();
-        assertThat(container.endpoint()).isEqualTo(cluster.endpoint(0));
+        assertHasMappedEndpoint(cluster);
+        assertThat(read(cluster, 0)).isEqualTo("v");
       }
     }
+  }
+
+  /** Programs pass endpoints to other containers, which cannot reach this JVM's loopback ports. */
+  private static void assertHasMappedEndpoint(KeelsonContainerCluster cluster) {
+    var container = cluster.members().get(0);
+    String mapped = container.getHost() + ":" + container.getMappedPort(2379);
+    assertThat(cluster.endpoints()).containsExactly(mapped);
+    assertThat(container.endpoint()).isEqualTo(mapped);
   }
 
   @Test
