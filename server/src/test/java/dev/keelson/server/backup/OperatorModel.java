@@ -144,7 +144,7 @@ public final class OperatorModel implements OperatedCluster.Site {
         damage(any(running));
       }
       if (disturbs) {
-        corruptAndFill(any(running));
+        corruptAndFill();
       }
       running.forEach(OperatedCluster::close);
       for (String timeline : saved.keySet()) {
@@ -313,18 +313,26 @@ public final class OperatorModel implements OperatedCluster.Site {
     count("repairs");
   }
 
-  /** The newest backups rot while the members are down, and then all expire in a full location. */
-  private void corruptAndFill(OperatedCluster cluster) throws IOException {
+  /**
+   * Newer backups become corrupt while the members are down, and then all expire in a full
+   * location.
+   */
+  private void corruptAndFill() throws IOException {
     try (var place = location.apply(identities)) {
       if (!(place instanceof RecordingPlace)) {
         return;
       }
-      var backups = BackupFile.list(place).descendingKeySet().stream();
-      String stream = cluster.leader().backups.stream();
-      var own = backups.filter(file -> file.stream().equals(stream)).toList();
-      for (var file : own.subList(0, own.isEmpty() ? 0 : random.nextInt(own.size()))) {
-        events.add("flip " + file.name());
-        BackupRepairTest.damage(Path.of(place.toString(), file.name()), "flip");
+      var streams = new HashSet<String>();
+      for (var file : BackupFile.list(place).keySet()) {
+        if (!streams.add(file.stream()) && random.nextInt(4) > 0) {
+          events.add("flip " + file.name());
+          BackupRepairTest.damage(Path.of(place.toString(), file.name()), "flip");
+          for (var digest : place.list(file.digestName(""))) {
+            if (random.nextBoolean()) { // as if an earlier release had written the backup
+              place.delete(digest.name());
+            }
+          }
+        }
       }
     }
     running.forEach(each -> each.members.forEach(Member::crash));
