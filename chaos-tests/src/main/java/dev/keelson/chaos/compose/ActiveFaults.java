@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -89,15 +90,23 @@ final class ActiveFaults {
 
   /** Why an active fault has no effect; empty if it has. */
   Optional<String> lackOfEffect(Injection fault) {
-    Project project = project();
-    for (Container target : project.containers()) {
-      if (target.isRunning()
-          && (fault.does(Effect.KILL, target)
-              || (fault.does(Effect.PAUSE, target) && !target.isPaused()))) {
-        return Optional.of(project.nameOf(target) + " is running");
+    return check(network -> network.findUnaffected(fault));
+  }
+
+  /** Repeats a failed check if a container has started or exited during it. */
+  private Optional<String> check(Function<Network, Optional<String>> probe) {
+    for (int attempt = 1; ; attempt++) {
+      Project project = project();
+      Optional<String> problem;
+      try {
+        problem = probe.apply(new Network(project, faults()));
+      } catch (IllegalStateException e) {
+        problem = Optional.of("a probe failed: " + e.getMessage());
+      }
+      if (problem.isEmpty() || attempt == ATTEMPTS || project.equals(project())) {
+        return problem;
       }
     }
-    return new Network(project, faults()).findUnaffected(fault);
   }
 
   /** The active faults. Containers that have restarted get their rules again. */
@@ -115,9 +124,8 @@ final class ActiveFaults {
         () -> {
           List<Active> healed = state.active().stream().filter(which).toList();
           end(healed);
-          var network = new Network(project(), faults());
           for (Active one : healed) {
-            Optional<String> problem = network.findBroken(one.fault());
+            Optional<String> problem = check(network -> network.findBroken(one.fault()));
             if (problem.isPresent()) {
               throw new IllegalStateException("the faults were removed, but " + problem.get());
             }
@@ -135,6 +143,9 @@ final class ActiveFaults {
             && any(Effect.KILL, target, healed)
             && !any(Effect.KILL, target, rest)) {
           Engine.post(target, "start");
+          if (any(Effect.PAUSE, target, rest)) {
+            Engine.post(target, "pause");
+          }
         } else if (target.isPaused()
             && any(Effect.PAUSE, target, healed)
             && !any(Effect.PAUSE, target, rest)) {

@@ -244,11 +244,9 @@ public final class ComposeChaos {
       Active active = faults.inject(fault);
       print("injected " + describe(active));
       if (timed.duration != null) {
-        try {
-          var _ = holder.hold(timed.duration);
-        } finally {
-          faults.heal(active::equals).forEach(one -> print("healed " + describe(one)));
-        }
+        holder
+            .holdAndHeal(List.of(active), timed.duration)
+            .forEach(one -> print("healed " + describe(one)));
       }
     }
   }

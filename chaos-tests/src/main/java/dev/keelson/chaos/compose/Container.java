@@ -4,6 +4,9 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.keelson.chaos.harness.NetworkNamespace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,6 +28,7 @@ record Container(
     long pid,
     boolean isPaused,
     boolean isTemporary,
+    String networkMode,
     Map<String, List<String>> addresses,
     String metricsPort) {
   static final String PROJECT = "com.docker.compose.project";
@@ -66,6 +70,7 @@ record Container(
         pid,
         state.get("Paused").getAsBoolean(),
         root.getAsJsonObject("HostConfig").get("AutoRemove").getAsBoolean(),
+        root.getAsJsonObject("HostConfig").get("NetworkMode").getAsString(),
         addresses,
         port);
   }
@@ -96,7 +101,25 @@ record Container(
     return !addresses.isEmpty();
   }
 
+  boolean usesNetworkOf(Container other) {
+    return networkMode.equals("container:" + other.id)
+        || networkMode.equals("container:" + other.name);
+  }
+
+  /** The process ID could have been reused, or could come from a daemon on another host. */
+  private boolean ownsProcess() {
+    try {
+      return Files.readString(Path.of("/proc/" + pid + "/cgroup")).contains(id);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   NetworkNamespace network() {
+    if (!ownsProcess()) {
+      throw new IllegalStateException(
+          "process %d on this Docker host does not belong to %s".formatted(pid, name));
+    }
     return new NetworkNamespace(pid);
   }
 
@@ -110,9 +133,9 @@ record Container(
 
   /** Whether a gauge of this member is 1. Partitions do not affect the request. */
   boolean reports(String gauge) {
-    return isRunning()
-        && !isPaused
-        && network()
+    return !isPaused
+        && ownsProcess()
+        && new NetworkNamespace(pid)
             .get(metricsPort, "/metrics")
             .lines()
             .anyMatch(line -> line.matches(gauge + " 1(\\.0)?"));

@@ -1,5 +1,6 @@
 package dev.keelson.chaos.compose;
 
+import dev.keelson.chaos.compose.ActiveFaults.Active;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -50,6 +51,17 @@ final class Holder implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     return false;
+  }
+
+  /** Holds faults, and then heals and returns those that are still active. */
+  List<Active> holdAndHeal(List<Active> own, Duration duration) {
+    List<Active> healed;
+    try {
+      var _ = hold(duration);
+    } finally {
+      healed = faults.heal(own::contains);
+    }
+    return healed;
   }
 
   @Override

@@ -97,6 +97,13 @@ record Injection(
         throw new IllegalArgumentException(
             project.nameOf(target) + " was started with --rm, so a kill could not be healed");
       }
+      for (Container other : project.containers()) {
+        if (other.isRunning() && other.usesNetworkOf(target)) {
+          throw new IllegalArgumentException(
+              "%s uses the network of %s, and would not get it back after a kill"
+                  .formatted(project.nameOf(other), project.nameOf(target)));
+        }
+      }
     }
     String text = "kill " + project.namesOf(targets);
     return new Injection(Effect.KILL, text, ids(targets), List.of(), NO_LIMIT);

@@ -59,8 +59,20 @@ record Network(Project project, List<Injection> active) {
         Math.max(one.delayMillis(), other.delayMillis()));
   }
 
-  /** Probes the links of an active fault, and describes one on which it has no effect. */
+  /** Checks an active fault, and describes a container or a link on which it has no effect. */
   Optional<String> findUnaffected(Injection fault) {
+    for (Container target : project.containers()) {
+      if (target.isRunning()
+          ? fault.does(Effect.KILL, target)
+              || (fault.does(Effect.PAUSE, target) && !target.isPaused())
+          : fault.does(Effect.PAUSE, target) || fault.does(Effect.DROP, target)) {
+        return Optional.of(
+            project.nameOf(target) + (target.isRunning() ? " is running" : " is not running"));
+      }
+    }
+    if (fault.containers().isEmpty() && find(fault, _ -> true).isEmpty()) {
+      return Optional.of("no link has two running ends");
+    }
     Predicate<Route> isUnaffected =
         fault.effect() == Effect.DROP
             ? route -> route.ping(NO_REPLY).isPresent()

@@ -80,6 +80,10 @@ final class RunCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     ComposeChaos tool = Objects.requireNonNull(parent);
     ActiveFaults faults = tool.faults();
+    if (!faults.refresh().isEmpty()) {
+      throw new IllegalArgumentException(
+          "faults are active, or another run is in progress; see status, and run heal first");
+    }
     var plan = plan(faults.project());
     try (var holder = new Holder(faults)) {
       var exitCode = new CompletableFuture<String>();

@@ -9,6 +9,7 @@ import dev.keelson.chaos.history.Item;
 import dev.keelson.chaos.nemesis.Schedule;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -63,6 +64,8 @@ final class ScheduledRun {
             kind,
             () -> chosen.add(new Chosen(kind, kind.resolve(project, plan.services(), choice))));
       }
+      // The effect of another fault could not be checked on a killed container.
+      chosen.sort(Comparator.comparing(one -> one.fault().effect() == Injection.Effect.KILL));
       hold(chosen, step.lasts().plus(plan.hold()));
     }
     items.add(new Item.Mark(Item.Moment.WORK_ENDED, now()));
@@ -85,8 +88,7 @@ final class ScheduledRun {
       return;
     }
     try {
-      var _ = holder.hold(duration);
-      var _ = faults.heal(one -> begun.stream().anyMatch(own -> own.active().equals(one)));
+      var _ = holder.holdAndHeal(begun.stream().map(Begun::active).toList(), duration);
       say("healed");
     } catch (IllegalStateException e) {
       gap(String.valueOf(e.getMessage()));

@@ -128,8 +128,10 @@ public record NetworkNamespace(long pid) {
   /** The round-trip time to an address; empty if there is no reply in time. */
   public Optional<Duration> ping(String host, Duration timeout) {
     String seconds = Double.toString(timeout.toMillis() / 1000.0);
+    // Exit code 1 means "no reply". Any other failure must not be taken for a cut.
+    String script = "ping -n -c 1 -W \"$0\" \"$1\"; test $? -le 1";
     return ROUND_TRIP
-        .matcher(attempt("ping", "-n", "-c", "1", "-W", seconds, host))
+        .matcher(run("sh", "-c", script, seconds, host))
         .results()
         .findFirst()
         .map(time -> Duration.ofMillis(Long.parseLong(time.group(1))));
@@ -137,7 +139,11 @@ public record NetworkNamespace(long pid) {
 
   /** A page of the container's own HTTP server; empty if it does not respond. */
   public String get(String port, String path) {
-    return attempt("curl", "-sf", "--noproxy", "*", "-m", "3", "http://127.0.0.1:" + port + path);
+    try {
+      return run("curl", "-sf", "--noproxy", "*", "-m", "3", "http://127.0.0.1:" + port + path);
+    } catch (IllegalStateException e) {
+      return "";
+    }
   }
 
   private static boolean isIpv6(String host) {
@@ -153,14 +159,6 @@ public record NetworkNamespace(long pid) {
     return JsonParser.parseString(run(command)).getAsJsonArray().asList().stream()
         .map(JsonElement::getAsJsonObject)
         .toList();
-  }
-
-  private String attempt(String... command) {
-    try {
-      return run(command);
-    } catch (IllegalStateException e) {
-      return "";
-    }
   }
 
   /** Runs a program of this machine in the namespace, and returns its output. */

@@ -1,6 +1,7 @@
 package dev.keelson.chaos.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.keelson.chaos.compose.IdleProject.State;
@@ -93,7 +94,6 @@ class ComposeFaultsTest {
       }
       assertMatchesModel();
     }
-    assertThat(project.succeeds("status")).doesNotContain("no effect");
     project.succeeds("heal");
     model.clear();
     assertMatchesModel();
@@ -203,10 +203,35 @@ class ComposeFaultsTest {
 
     assertRefused("pause app", "is already paused");
     assertRefused("kill db", "db is not running");
+    assertRefused("run", "faults are active");
     project.succeeds("heal");
 
     assertThat(project.states(TARGETS).stream().map(State::status))
         .containsExactly("running", "running", "paused", "exited");
+  }
+
+  @Test
+  void pauseOutlastsKillAndStatusNamesFaultsWithoutEffect() {
+    project.succeeds("pause app");
+    project.succeeds("cut app db");
+    project.succeeds("kill app");
+
+    assertThat(project.succeeds("status"))
+        .contains("pause app (no effect: app is not running)")
+        .contains("cut app db (no effect: no link has two running ends)");
+
+    project.succeeds("heal 3");
+
+    assertThat(project.succeeds("status")).contains("pause app").doesNotContain("no effect");
+  }
+
+  @Test
+  void neverEntersTheNetworkOfAnotherProcess() {
+    String list = IdleProject.docker("inspect " + project.container("app"));
+    String json = list.substring(1, list.length() - 1);
+    String reused = json.replaceFirst("\"Pid\": \\d+", "\"Pid\":" + ProcessHandle.current().pid());
+
+    assertThatThrownBy(Container.parse(reused)::network).hasMessageContaining("does not belong to");
   }
 
   @Test
@@ -216,6 +241,7 @@ class ComposeFaultsTest {
     project.add(STRANGER, "-l", Container.PROJECT + "=" + project.container("other"));
 
     assertRefused("disconnect sidecar", "sidecar has no IP address of its own");
+    assertRefused("kill db", "sidecar uses the network of db");
     assertRefused("kill job", "job was started with --rm");
     assertRefused("kill " + project.container(STRANGER), "unknown target");
     assertRefused("split m1,app app", "app is on both sides");
