@@ -104,7 +104,7 @@ final class BackupChecks {
     }
     return isEncrypted
         ? note(
-            "has encrypted backups, whose checksums match but whose content was not checked",
+            "has encrypted backups, whose content was not checked",
             "Run `keelson snapshot verify LOCATION --identity FILE`.")
         : Optional.empty();
   }
