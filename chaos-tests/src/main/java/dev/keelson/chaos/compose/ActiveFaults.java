@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -22,7 +23,7 @@ import java.util.stream.Collectors;
 /**
  * The active faults of a project, in a file that all commands share. A fault is recorded before it
  * is injected, and forgotten after it is healed, so an interrupted command leaves nothing that
- * {@link #heal} would miss. Thread-safe.
+ * {@link #heal} would miss. Each instance is used by one thread.
  */
 final class ActiveFaults {
   private static final int ATTEMPTS = 3;
@@ -118,6 +119,24 @@ final class ActiveFaults {
         });
   }
 
+  /**
+   * Repeats a step while any fault is active and the step returns true. Returns at once if another
+   * process is doing so.
+   */
+  void whileActive(BooleanSupplier step) throws IOException {
+    boolean isStopped = false;
+    // The process for a new fault may have found the lock taken just before it was released.
+    while (!isStopped && isAnyActive()) {
+      try (var channel = lockFile(".keeper");
+          var lock = channel.tryLock()) {
+        isStopped = lock == null;
+        while (!isStopped && isAnyActive()) {
+          isStopped = !step.getAsBoolean();
+        }
+      }
+    }
+  }
+
   /** Heals some faults, and returns them. The other faults stay in effect. */
   List<Active> heal(Predicate<Active> which) {
     return locked(
@@ -185,6 +204,15 @@ final class ActiveFaults {
     }
   }
 
+  boolean isAnyActive() {
+    return locked(() -> !state.active().isEmpty());
+  }
+
+  private FileChannel lockFile(String suffix) throws IOException {
+    Path lock = file.resolveSibling(file.getFileName() + suffix);
+    return FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  }
+
   private boolean any(Effect effect, Container target) {
     return any(effect, target, state.active());
   }
@@ -193,13 +221,19 @@ final class ActiveFaults {
     return faults.stream().anyMatch(one -> one.fault().does(effect, target));
   }
 
-  private synchronized List<Injection> faults() {
+  private List<Injection> faults() {
     return state.active().stream().map(Active::fault).toList();
   }
 
-  private synchronized <T> T locked(Supplier<T> action) {
-    Path lock = file.resolveSibling(file.getFileName() + ".lock");
-    try (var channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  private <T> T locked(Supplier<T> action) {
+    // A file lock excludes only other processes.
+    synchronized (ActiveFaults.class) {
+      return withFileLock(action);
+    }
+  }
+
+  private <T> T withFileLock(Supplier<T> action) {
+    try (var channel = lockFile(".lock");
         var _ = channel.lock()) {
       // The file can be empty after a crash of the host, which has also ended all faults.
       if (Files.exists(file) && Files.size(file) > 0) {

@@ -4,6 +4,7 @@ import dev.keelson.chaos.Names;
 import dev.keelson.chaos.compose.ActiveFaults.Active;
 import dev.keelson.chaos.harness.NetworkNamespace.Limit;
 import dev.keelson.server.config.GoDuration;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -117,7 +118,9 @@ public final class ComposeChaos {
         && command.getParent() == null) {
       log(
           Names.unknown(
-              "command", unmatched.getUnmatched().getFirst(), command.getSubcommands().keySet()));
+              "command",
+              unmatched.getUnmatched().getFirst(),
+              command.getHelp().subcommands().keySet()));
     } else {
       log(String.valueOf(e.getMessage()));
       UnmatchedArgumentException.printSuggestions(e, err);
@@ -290,6 +293,15 @@ public final class ComposeChaos {
       if (healed.stream().noneMatch(one -> one.number() == number)) {
         throw new IllegalArgumentException("fault " + number + " is not active; see status");
       }
+    }
+  }
+
+  /** The script leaves this running in the background after a network fault without an end. */
+  @Command(hidden = true)
+  void keep() throws IOException {
+    ActiveFaults faults = faults();
+    try (var holder = new Holder(faults)) {
+      faults.whileActive(() -> holder.hold(Duration.ofSeconds(2)));
     }
   }
 

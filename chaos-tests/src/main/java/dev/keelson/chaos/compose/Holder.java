@@ -12,11 +12,12 @@ import java.util.concurrent.TimeUnit;
  * of the process until the holder is closed, so that the command can heal its faults.
  */
 final class Holder implements AutoCloseable {
-  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final ActiveFaults faults;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final Semaphore closed = new Semaphore(0);
+  private List<Container> known = List.of();
 
   Holder(ActiveFaults faults) {
     this.faults = faults;
@@ -35,7 +36,6 @@ final class Holder implements AutoCloseable {
   /** Waits, and restores the rules of containers that restart. False if it has been stopped. */
   boolean hold(Duration duration) {
     long end = System.nanoTime() + duration.toNanos();
-    List<Container> known = faults.project().containers();
     try {
       while (!stopped.await(Math.min(CHECK_NANOS, end - System.nanoTime()), TimeUnit.NANOSECONDS)) {
         if (end - System.nanoTime() <= 0) {
@@ -43,8 +43,8 @@ final class Holder implements AutoCloseable {
         }
         List<Container> current = faults.project().containers();
         if (!current.equals(known)) {
-          known = current;
           var _ = faults.refresh();
+          known = current;
         }
       }
     } catch (InterruptedException e) {

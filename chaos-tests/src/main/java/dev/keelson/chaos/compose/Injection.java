@@ -37,6 +37,10 @@ record Injection(
 
   /** Cuts the targets off from the other members. */
   static Injection isolate(Project project, List<Container> targets) {
+    if (project.membersExcept(targets).isEmpty()) {
+      throw new IllegalArgumentException(
+          "there is no other member to isolate from; to cut off clients, use disconnect");
+    }
     var links = links(project, List.of(targets, project.membersExcept(targets)));
     return dropping("isolate " + project.namesOf(targets), links);
   }

@@ -83,8 +83,8 @@ record Project(String name, List<Container> containers) {
 
   /** Whether every member that is running knows a leader. */
   boolean isWhole() {
-    return members().stream()
-        .filter(Container::isRunning)
+    return containers.stream()
+        .filter(container -> container.isMember() && container.isRunning())
         .allMatch(member -> member.reports("etcd_server_has_leader"));
   }
 
@@ -162,17 +162,27 @@ record Project(String name, List<Container> containers) {
     return chosen;
   }
 
-  /** The running containers of a service, or the container with this name. */
-  List<Container> service(String word) {
+  /** The containers of a service, or the container with this name. */
+  List<Container> require(String word) {
     if (named(word).isEmpty()) {
       var known = new TreeSet<>(ROLES);
       containers.forEach(
           container -> known.addAll(List.of(container.service(), nameOf(container))));
       throw new IllegalArgumentException(Names.unknown("target", word, known));
     }
-    List<Container> running = named(word).stream().filter(Container::isRunning).toList();
+    return named(word);
+  }
+
+  boolean isRunning(String word) {
+    return named(word).stream().anyMatch(Container::isRunning);
+  }
+
+  /** As {@link #require}, but only the running containers. */
+  List<Container> service(String word) {
+    List<Container> running = require(word).stream().filter(Container::isRunning).toList();
     if (running.isEmpty()) {
-      throw new IllegalArgumentException(word + " is not running");
+      throw new IllegalArgumentException(
+          word + " is not running; start it, or wait for its restart");
     }
     return running;
   }

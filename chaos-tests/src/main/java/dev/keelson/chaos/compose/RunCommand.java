@@ -80,7 +80,7 @@ final class RunCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     ComposeChaos tool = Objects.requireNonNull(parent);
     ActiveFaults faults = tool.faults();
-    if (!faults.refresh().isEmpty()) {
+    if (faults.isAnyActive()) {
       throw new IllegalArgumentException(
           "faults are active, or another run is in progress; see status, and run heal first");
     }
@@ -117,7 +117,7 @@ final class RunCommand implements Callable<Integer> {
   /** Fails before the user's command starts, if the options do not fit the project. */
   private ScheduledRun.Plan plan(Project project) {
     for (String service : services) {
-      if (project.service(service).stream().anyMatch(Container::isMember)) {
+      if (project.require(service).stream().anyMatch(Container::isMember)) {
         throw new IllegalArgumentException(
             service + " is a member; --services takes your own services");
       }

@@ -52,7 +52,7 @@ final class ScheduledRun {
     items.add(new Item.Mark(Item.Moment.WORK_STARTED, 0));
     var random = new Random(plan.seed());
     for (var step : Schedule.draw(plan.seed(), plan.kinds(), LONGEST, _ -> false).steps()) {
-      if (!holder.hold(step.quiet()) || !awaitRecovery()) {
+      if (!holder.hold(step.quiet()) || !awaitRecovery(plan.services())) {
         break;
       }
       // All targets are chosen first, because the first fault can leave no leader.
@@ -87,15 +87,22 @@ final class ScheduledRun {
     if (begun.isEmpty()) {
       return;
     }
+    List<Active> own = begun.stream().map(Begun::active).toList();
+    List<Active> lasted = own;
     try {
-      var _ = holder.holdAndHeal(begun.stream().map(Begun::active).toList(), duration);
+      lasted = holder.holdAndHeal(own, duration);
       say("healed");
     } catch (IllegalStateException e) {
       gap(String.valueOf(e.getMessage()));
     }
     for (Begun one : begun) {
       String text = one.active().fault().text();
-      items.add(new Fault(one.kind().word(), text, one.nanos(), now(), true, "seen"));
+      boolean isVerified = lasted.contains(one.active());
+      items.add(
+          new Fault(one.kind().word(), text, one.nanos(), now(), isVerified, one.kind().word()));
+      if (!isVerified) {
+        gap(text + " ended early, because it was healed or its container was removed");
+      }
     }
   }
 
@@ -108,11 +115,12 @@ final class ScheduledRun {
   }
 
   /** The next fault should hit a working cluster. False if the run has been stopped. */
-  private boolean awaitRecovery() {
+  private boolean awaitRecovery(List<String> services) {
     long since = now();
-    while (!faults.project().isWhole()) {
+    while (!faults.project().isWhole()
+        || !services.stream().allMatch(faults.project()::isRunning)) {
       if (now() - since > RECOVERY.toNanos()) {
-        gap("a member still had no leader " + RECOVERY.toSeconds() + " s after the last fault");
+        gap("a member had no leader, or a service did not run, for " + RECOVERY.toSeconds() + " s");
         break;
       }
       if (!holder.hold(POLL)) {
@@ -145,9 +153,9 @@ final class ScheduledRun {
    * @param exitCode of the user's command; empty if the command was interrupted
    */
   Verdict verdict(String exitCode) {
-    int injected = history().faults().size();
+    long injected = history().faults().stream().filter(Fault::verified).count();
     findings.checked("faults whose effect was seen", injected);
-    if (injected == 0) {
+    if (history().faults().isEmpty() && !exitCode.isEmpty()) {
       gap("the command ended before the first fault, so the run has tested nothing");
     }
     if (exitCode.isEmpty()) {

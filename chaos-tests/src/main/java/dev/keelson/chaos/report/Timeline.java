@@ -95,7 +95,7 @@ public final class Timeline {
     body.append("<h2>Faults</h2><table class=\"faults\"><tr><th>fault</th><th>target</th>");
     body.append("<th>from</th><th>until</th><th>0 to ").append(seconds(end)).append("</th></tr>");
     for (Fault fault : history.faults()) {
-      String target = fault.target() + (fault.verified() ? "" : " (no effect seen)");
+      String target = fault.target() + (fault.verified() ? "" : " (not verified)");
       body.append("<tr>");
       for (String cell :
           List.of(fault.kind(), target, seconds(fault.fromNanos()), seconds(fault.untilNanos()))) {

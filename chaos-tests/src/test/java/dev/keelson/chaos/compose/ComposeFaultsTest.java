@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -226,6 +227,22 @@ class ComposeFaultsTest {
   }
 
   @Test
+  void keeperRestoresTheRulesOfRestartedContainersUntilTheyAreHealed() {
+    project.succeeds("disconnect app");
+    var keeper =
+        CompletableFuture.runAsync(() -> project.succeeds("keep"), Thread.ofVirtual()::start);
+
+    IdleProject.docker("restart -t 0 " + project.container("app"));
+
+    var network = new NetworkNamespace(project.states(List.of("app")).getFirst().pid());
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> network.run("nft", "list ruleset").contains("iifname"));
+    project.succeeds("heal");
+    keeper.join();
+  }
+
+  @Test
   void neverEntersTheNetworkOfAnotherProcess() {
     String list = IdleProject.docker("inspect " + project.container("app"));
     String json = list.substring(1, list.length() - 1);
@@ -245,7 +262,7 @@ class ComposeFaultsTest {
     assertRefused("kill job", "job was started with --rm");
     assertRefused("kill " + project.container(STRANGER), "unknown target");
     assertRefused("split m1,app app", "app is on both sides");
-    assertRefused("isolate members", "shares no network with a running container");
+    assertRefused("isolate members", "there is no other member");
     assertRefused("pause apo", "did you mean 'app'?");
     assertRefused("isolat app", "did you mean 'isolate'?");
     assertRefused("slow app db --rate=fast", "such as 500, 32KiB or 1MiB");

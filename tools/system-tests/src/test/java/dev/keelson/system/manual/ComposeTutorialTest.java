@@ -24,6 +24,9 @@ class ComposeTutorialTest {
   /** The leaders, the tokens and the times differ in each run. */
   private static final Pattern VARYING = Pattern.compile("\\b(m\\d|worker-[ab]|\\d+)\\b");
 
+  private static final String AWAIT_PAUSE =
+      "until docker ps -f name=home | grep -q Paused; do sleep 0.2; done; ";
+
   @ParameterizedTest
   @ValueSource(strings = {"docker compose", "docker-compose"})
   void splitBrain(String compose, @TempDir Path scratch) throws IOException {
@@ -63,8 +66,7 @@ class ComposeTutorialTest {
 
   /** The command waits until the fault is in effect, and sends Ctrl-C to the process group. */
   private static void interruptSchedule(Terminal terminal) {
-    String command =
-        "until docker ps -f name=home | grep -q Paused; do sleep 0.2; done; kill -INT 0";
+    String command = AWAIT_PAUSE + "kill -INT 0";
     terminal.run(
         "env --default-signal setsid -w "
             + "deploy/compose-chaos run --faults=pause-leader --hold=1h -- sh -c '%s' && exit 1; test $? = 130"
@@ -72,6 +74,10 @@ class ComposeTutorialTest {
         "compose-chaos: ... healed",
         "compose-chaos: report written to chaos-report/index.html");
     terminal.run("deploy/compose-chaos status", "no active faults");
+    terminal.run(
+        "deploy/compose-chaos run --faults=pause-leader --hold=1h -- sh -c '%s'"
+            .formatted(AWAIT_PAUSE + "deploy/compose-chaos heal"),
+        "compose-chaos: ... ended early...");
     terminal.run("deploy/compose-chaos run -- sh -c 'exit 42' && exit 1; test $? = 42");
   }
 
