@@ -151,9 +151,10 @@ class ComposeFaultsTest {
         expected.put(i, states.get(i).received());
       }
     }
-    for (int from : expected.keySet()) {
+    List<Integer> running = List.copyOf(expected.keySet());
+    for (int from : running) {
       var script = new StringBuilder();
-      for (int to : expected.keySet()) {
+      for (int to : running) {
         if (to != from) {
           script.append(("echo >/dev/udp/" + states.get(to).address() + "/9;").repeat(1 << from));
           if (model.values().stream()

@@ -63,6 +63,7 @@ final class FaultyLocation {
   private Fault fault = Fault.NONE;
   private int quota;
 
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Upload(String name, byte[] part, Runnable arrived) {}
 
   FaultyLocation(

@@ -68,9 +68,10 @@ class ComposeTutorialTest {
   private static void interruptSchedule(Terminal terminal) {
     String command = AWAIT_PAUSE + "kill -INT 0";
     terminal.run(
-        "env --default-signal setsid -w "
-            + "deploy/compose-chaos run --faults=pause-leader --hold=1h -- sh -c '%s' && exit 1; test $? = 130"
-                .formatted(command),
+        ("env --default-signal setsid -w "
+                + "deploy/compose-chaos run --faults=pause-leader --hold=1h -- sh -c '%s'"
+                + " && exit 1; test $? = 130")
+            .formatted(command),
         "compose-chaos: ... healed",
         "compose-chaos: report written to chaos-report/index.html");
     terminal.run("deploy/compose-chaos status", "no active faults");
