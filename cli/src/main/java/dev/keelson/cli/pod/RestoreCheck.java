@@ -42,8 +42,7 @@ record RestoreCheck(Pods pods, PodSettings settings) {
     }
     var request = new SavedStore.Request(wanted(), source.timeline(), false);
     try (var place = OwnBackups.open(source.path(), identities);
-        var scratch = new Scratch();
-        var store = SavedStore.open(place, request, scratch.directory())) {
+        var store = SavedStore.open(place, request, Scratch.directory())) {
       if (store.state(_ -> false).authEnabled() && !settings.text("root").equals("true")) {
         throw new IOException(ClusterCreator.NEEDS_ROOT);
       }

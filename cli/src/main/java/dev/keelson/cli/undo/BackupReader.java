@@ -141,11 +141,9 @@ final class BackupReader implements AutoCloseable {
       saved = null;
     }
     List<Candidate> candidates = awaitSaved(opened, compactRevision - 1);
-    try (var scratch = new Scratch()) {
-      SavedRevisions selected = select(candidates, scratch.directory());
-      openedForCompaction = compactRevision;
-      return selected;
-    }
+    SavedRevisions selected = select(candidates, Scratch.directory());
+    openedForCompaction = compactRevision;
+    return selected;
   }
 
   /** The one place where a location is opened. */

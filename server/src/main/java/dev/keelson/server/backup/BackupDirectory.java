@@ -323,7 +323,7 @@ public final class BackupDirectory implements BackupPlace {
 
   /** Copies a file of another location. The copy has no name, and is gone when it is closed. */
   OpenFile receive(String name, InputStream content) throws IOException {
-    return TemporaryCopy.of(Path.of(name), content, disk, directory);
+    return Scratch.copy(Path.of(name), content, disk, directory);
   }
 
   @Override

@@ -50,28 +50,19 @@ public final class Coverage {
     }
   }
 
-  private Coverage(OpenBackup.Opener opener, boolean thorough) {
-    this.opener = opener;
+  private Coverage(BackupPlace place, boolean thorough) {
+    this.opener = new OpenBackup.Opener(place, Scratch.directory(), unused -> {});
     this.thorough = thorough;
   }
 
   /** Checks the checksums of all files, as a restore would. */
   public static Coverage of(BackupPlace place) throws IOException {
-    return of(place, false);
-  }
-
-  private static Coverage of(BackupPlace place, boolean thorough) throws IOException {
-    try (var scratch = new Scratch()) {
-      var coverage =
-          new Coverage(new OpenBackup.Opener(place, scratch.directory(), unused -> {}), thorough);
-      coverage.survey();
-      return coverage;
-    }
+    return new Coverage(place, false).survey();
   }
 
   /** Also checks the structure and the history inside each backup. */
   public static Coverage verified(BackupPlace place) throws IOException {
-    return of(place, true);
+    return new Coverage(place, true).survey();
   }
 
   /** The one that was written last comes first; empty if there is no backup. */
@@ -93,7 +84,7 @@ public final class Coverage {
     return List.copyOf(problems);
   }
 
-  private void survey() throws IOException {
+  private Coverage survey() throws IOException {
     var all = Timelines.read(opener.place(), opener.reading());
     tree = all.tree();
     for (Timeline history : all.all()) {
@@ -126,6 +117,7 @@ public final class Coverage {
       String several = "there are different timelines: a restore needs --timeline with one of ";
       problems.add(new Problem("", several + ids, true));
     }
+    return this;
   }
 
   /** Whether a stream with a backup has the same revisions. */

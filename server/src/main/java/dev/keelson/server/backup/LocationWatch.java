@@ -1,5 +1,7 @@
 package dev.keelson.server.backup;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.api.timeline.LogPoint;
 import dev.keelson.server.state.timeline.StoreTimeline;
@@ -15,7 +17,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -153,29 +154,22 @@ final class LocationWatch {
   }
 
   private List<Tail> ownTails() throws IOException {
-    var sizes = new HashMap<ChangesFile, Long>();
-    for (var stored : context.place().list(ChangesFile.PREFIX)) {
-      // An empty file, as a full disk leaves it, does not say which cluster it belongs to.
-      if (stored.bytes() > 0) {
-        ChangesFile.of(stored.name()).ifPresent(file -> sizes.put(file, stored.bytes()));
-      }
-    }
+    var files = ChangesFile.list(context.place(), "");
+    // An empty file, as a full disk leaves it, does not say which cluster it belongs to.
+    files.values().removeIf(stored -> stored.bytes() <= 0);
     var lastFiles = new HashMap<Writer, ChangesFile>();
     var others = new HashSet<String>();
-    for (ChangesFile file : sizes.keySet()) {
+    for (ChangesFile file : files.keySet()) {
       others.add(file.stream());
       if (context.source().disks().isKnown(file.writer())) {
-        lastFiles.merge(
-            new Writer(file.stream(), file.writer()),
-            file,
-            BinaryOperator.maxBy(ChangesFile.ORDER));
+        lastFiles.put(new Writer(file.stream(), file.writer()), file);
       }
     }
     tails.keySet().retainAll(lastFiles.keySet());
     for (var last : lastFiles.entrySet()) {
       var tail = tails.computeIfAbsent(last.getKey(), unused -> new Tail(last.getValue()));
       try {
-        tail.read(last.getValue(), sizes.getOrDefault(last.getValue(), 0L));
+        tail.read(last.getValue(), requireNonNull(files.get(last.getValue())).bytes());
       } catch (NoSuchFileException ignored) {
         // The leader has just deleted it.
       }

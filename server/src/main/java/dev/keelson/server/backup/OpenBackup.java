@@ -15,11 +15,7 @@ import java.util.function.Consumer;
  * A backup file whose SHA-256 is right. A remote or encrypted file is copied for as long as this is
  * open.
  */
-final class OpenBackup implements Closeable {
-  private final BackupFile file;
-  private final OpenFile content;
-  private final EtcdStore store;
-
+record OpenBackup(BackupFile file, OpenFile content, EtcdStore store) implements Closeable {
   /**
    * Opens the backups of one location.
    *
@@ -78,27 +74,9 @@ final class OpenBackup implements Closeable {
     }
   }
 
-  private OpenBackup(BackupFile file, OpenFile content, EtcdStore store) {
-    this.file = file;
-    this.content = content;
-    this.store = store;
-  }
-
-  BackupFile file() {
-    return file;
-  }
-
   /** Empty in a backup of an earlier release. */
   PartHead head() throws IOException {
     return EtcdImage.headOf(store);
-  }
-
-  OpenFile content() {
-    return content;
-  }
-
-  EtcdStore store() {
-    return store;
   }
 
   @Override

@@ -18,7 +18,7 @@ public final class PlainSnapshot {
     try (var encrypted = Files.newInputStream(file)) {
       var plain = identities.decrypt(file.toString(), encrypted);
       try {
-        return TemporaryCopy.of(file, plain, new PosixDisk(), Scratch.path());
+        return Scratch.copy(file, plain, new PosixDisk(), Scratch.path());
       } catch (IOException e) {
         throw new IOException("failed to decrypt " + file + ": " + e.getMessage(), e);
       }

@@ -101,7 +101,7 @@ final class Replay implements SavedStream.PartConsumer {
     this.limit = limit;
     this.lastIndex = lastIndex;
     this.cursor = new ChangeCursor(base.revision());
-    this.state = new ReplayedState(SavedStates.encode(backup.store().state()));
+    this.state = new ReplayedState(StateRecorder.encode(backup.store().state()));
     this.reached = base;
     this.point = Optional.of(backup.head()).filter(PartHead::hasPoint).map(PartHead::getPoint);
     this.baseIndex = backup.head().getPoint().getIndex();
@@ -220,7 +220,7 @@ final class Replay implements SavedStream.PartConsumer {
       // A part that advances the revision also lists its changes one by one.
       lost |= head.getRevision() == before;
     } else if (!lost && isUnchangedByOmission() && content.getSerializedSize() < SPLIT_BYTES) {
-      settleUnchanged(head.getRevision() + 1, head.getBeforeEpochSeconds());
+      decide(List.of(), head.getRevision() + 1, head.getBeforeEpochSeconds());
     }
     partsAfterLoss = lost;
     if (!lost || head.getRevision() > before) {
@@ -275,10 +275,6 @@ final class Replay implements SavedStream.PartConsumer {
       laterLeases = saved.getLeasesList();
     }
     lost = false;
-  }
-
-  private void settleUnchanged(long nextRevision, long epochSeconds) {
-    decide(List.of(), nextRevision, epochSeconds);
   }
 
   /** Unsettled revisions count as exact if the state is the same before and after them. */

@@ -1,5 +1,6 @@
 package dev.keelson.server.backup;
 
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.authpb.Role;
 import dev.keelson.api.authpb.User;
@@ -73,7 +74,7 @@ final class ReplayedState {
   /** The changes that turn this state into the next one. */
   List<StateChange> changesTo(ReplayedState next) {
     var changes = new ArrayList<StateChange.Builder>();
-    deleted(leases, next.leases)
+    Sets.difference(leases.keySet(), next.leases.keySet())
         .forEach(id -> changes.add(StateChange.newBuilder().setRevoked(id)));
     changed(leases, next.leases)
         .forEach(lease -> changes.add(StateChange.newBuilder().setGranted(lease)));
@@ -96,13 +97,9 @@ final class ReplayedState {
         .setRevision(next.authRevision)
         .addAllUsers(changed(users, next.users))
         .addAllRoles(changed(roles, next.roles))
-        .addAllDeletedUsers(deleted(users, next.users))
-        .addAllDeletedRoles(deleted(roles, next.roles))
+        .addAllDeletedUsers(Sets.difference(users.keySet(), next.users.keySet()))
+        .addAllDeletedRoles(Sets.difference(roles.keySet(), next.roles.keySet()))
         .build();
-  }
-
-  private static <K, V> List<K> deleted(Map<K, V> before, Map<K, V> after) {
-    return before.keySet().stream().filter(key -> !after.containsKey(key)).toList();
   }
 
   private static <K, V> List<V> changed(Map<K, V> before, Map<K, V> after) {

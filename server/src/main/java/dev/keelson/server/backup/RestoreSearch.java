@@ -129,25 +129,19 @@ final class RestoreSearch {
     var result = TimeSearch.run(timeline, time.getEpochSecond());
     var found = result.saved();
     if (found.size() != 1 || result.isInGap()) {
-      String revisions =
-          found.stream()
-              .map(each -> Long.toString(each.head().getRevision()))
-              .collect(
-                  Collectors.joining(
-                      " and ",
-                      "",
-                      result.isInGap() ? " and in a period whose changes are missing" : ""));
+      var revisions = found.stream().map(each -> Long.toString(each.head().getRevision())).toList();
       throw new IOException(
           found.isEmpty()
               ? "%s is not in %s, whose clock was set back; restore by --revision"
                   .formatted(time, opener.place())
-              : ("the clock was set back, so %s may have %s more than once, at %s %s;"
+              : ("the clock was set back, so %s may have %s more than once, at %s %s%s;"
                       + " restore by --revision")
                   .formatted(
                       opener.place(),
                       time,
                       found.size() == 1 ? "revision" : "revisions",
-                      revisions));
+                      String.join(" and ", revisions),
+                      result.isInGap() ? " and in a period whose changes are missing" : ""));
     }
     var head = found.getFirst().head();
     var exact =
@@ -239,31 +233,29 @@ final class RestoreSearch {
 
   private SavedStore open(SavedStream stream) throws IOException {
     var problems = new ArrayList<Problem>();
-    var candidates =
-        stream.backups().reversed().stream()
-            .filter(backup -> backup.revision() <= limit.revision())
-            .filter(backup -> backup.beforeEpochSeconds() <= limit.beforeEpochSeconds())
-            .toList();
-    var found = opener.of(stream).first(candidates, problems::add);
-    while (found.isPresent() && found.get().head().getPoint().getIndex() > lastIndex) {
-      found.get().close();
-      candidates =
-          candidates.subList(candidates.indexOf(found.get().file()) + 1, candidates.size());
-      found = opener.of(stream).first(candidates, problems::add);
+    for (BackupFile file : stream.backups().reversed()) {
+      if (file.revision() > limit.revision()
+          || file.beforeEpochSeconds() > limit.beforeEpochSeconds()) {
+        continue;
+      }
+      var found = opener.of(stream).first(List.of(file), problems::add);
+      if (found.isPresent()) {
+        var backup = found.get();
+        try {
+          if (backup.head().getPoint().getIndex() <= lastIndex) {
+            return open(stream, backup, problems);
+          }
+        } catch (IOException | RuntimeException e) {
+          backup.close();
+          throw e;
+        }
+        backup.close();
+      }
     }
-    if (found.isEmpty()) {
-      throw missing(
-          "%s lacks a usable backup for the changes after revision %d"
-              .formatted(opener.place(), stream.begin().revision()),
-          problems);
-    }
-    var backup = found.get();
-    try {
-      return open(stream, backup, problems);
-    } catch (IOException | RuntimeException e) {
-      backup.close();
-      throw e;
-    }
+    throw missing(
+        "%s lacks a usable backup for the changes after revision %d"
+            .formatted(opener.place(), stream.begin().revision()),
+        problems);
   }
 
   private SavedStore open(SavedStream stream, OpenBackup backup, List<Problem> problems)

@@ -117,23 +117,26 @@ public final class SavedStore implements Closeable {
    * @param hasKeys whether a lease has keys at that moment
    */
   public StoreState state(LongPredicate hasKeys) throws IOException {
-    var known = SavedStates.decode(replay.state(), compactedRevision());
-    known.leases().forEach(lease -> named.remove(lease.id()));
+    var known = replay.state();
+    var leases = new ArrayList<EtcdLease>();
+    for (var lease : known.getLeasesList()) {
+      named.remove(lease.getId());
+      leases.add(new EtcdLease(lease.getId(), lease.getTtlSeconds(), lease.getRemainingSeconds()));
+    }
     for (var later : replay.laterLeases()) {
       named.computeIfPresent(
           later.getId(), (id, unused) -> new EtcdLease(id, later.getTtlSeconds(), 0));
     }
-    var leases = new ArrayList<>(known.leases());
     named.values().stream().filter(lease -> hasKeys.test(lease.id())).forEach(leases::add);
     return new StoreState(
-        known.compactedRevision(),
+        compactedRevision(),
         leases,
-        known.authEnabled(),
-        known.authRevision(),
-        known.users(),
-        known.roles(),
-        known.alarms(),
-        known.quotas());
+        known.getAuthEnabled(),
+        known.getAuthRevision(),
+        known.getUsersList(),
+        known.getRolesList(),
+        known.getAlarmsList(),
+        known.getQuotasList());
   }
 
   @Override

@@ -1,17 +1,25 @@
 package dev.keelson.server.backup;
 
+import dev.keelson.etcd.bolt.OpenFile;
+import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.disk.PosixDisk;
-import java.io.Closeable;
+import dev.keelson.machine.disk.UnlinkedFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** {@code TMPDIR}, as the location for a command's downloaded or decrypted backups. */
-public final class Scratch implements Closeable {
-  private final BackupDirectory directory = new BackupDirectory(new PosixDisk(), path());
+/** Temporary copies of downloaded or decrypted backups. A command keeps them in {@code TMPDIR}. */
+public final class Scratch {
+  /** Each chunk is synced, because a WAL sync on the same disk waits for all pending writes. */
+  private static final int CHUNK_BYTES = 4 << 20;
+
+  private Scratch() {}
 
   /**
    * A temporary file cannot be written. It is unchecked, so that no reader takes it for a fault of
@@ -50,12 +58,54 @@ public final class Scratch implements Closeable {
     return Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir") : named);
   }
 
-  public BackupDirectory directory() {
-    return directory;
+  /** It holds no open file, and need not be closed. */
+  public static BackupDirectory directory() {
+    return new BackupDirectory(new PosixDisk(), path());
   }
 
-  @Override
-  public void close() throws IOException {
-    directory.close();
+  /**
+   * Copies a downloaded or decrypted backup to a private file. The file is unlinked before the
+   * first write, so that nothing remains even if the process is killed.
+   *
+   * @param name of the original, for messages
+   * @throws IOException only if the content cannot be read
+   * @throws UnusableException if the copy cannot be written
+   */
+  static OpenFile copy(Path name, InputStream content, Disk disk, Path directory)
+      throws IOException {
+    FileChannel copy = create(disk, directory);
+    try {
+      var chunk = new byte[CHUNK_BYTES];
+      int length;
+      while ((length = content.readNBytes(chunk, 0, chunk.length)) > 0) {
+        append(copy, ByteBuffer.wrap(chunk, 0, length), directory);
+      }
+      return new OpenFile(name, copy);
+    } catch (IOException | RuntimeException e) {
+      copy.close();
+      throw e;
+    }
+  }
+
+  private static FileChannel create(Disk disk, Path directory) {
+    try {
+      if (!disk.exists(directory)) {
+        disk.createDirectories(directory);
+      }
+      return UnlinkedFile.create(directory, "keelson-backup");
+    } catch (IOException e) {
+      throw new UnusableException(directory, e);
+    }
+  }
+
+  private static void append(FileChannel copy, ByteBuffer chunk, Path directory) {
+    try {
+      while (chunk.hasRemaining()) {
+        int unused = copy.write(chunk);
+      }
+      copy.force(false);
+    } catch (IOException e) {
+      throw new UnusableException(directory, e);
+    }
   }
 }

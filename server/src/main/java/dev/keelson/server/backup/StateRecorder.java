@@ -6,6 +6,7 @@ import dev.keelson.api.backup.SavedState;
 import dev.keelson.api.backup.StateChange;
 import dev.keelson.api.backup.StateChanges;
 import dev.keelson.etcd.store.SnapshotDigest;
+import dev.keelson.etcd.store.StoreState;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.state.apply.AlarmRegister;
@@ -128,7 +129,26 @@ final class StateRecorder {
   }
 
   private static SavedState stateOf(StoreContent content) {
-    return SavedStates.encode(EtcdImage.stateOf(content));
+    return encode(EtcdImage.stateOf(content));
+  }
+
+  static SavedState encode(StoreState state) {
+    var saved =
+        SavedState.newBuilder()
+            .setAuthEnabled(state.authEnabled())
+            .setAuthRevision(state.authRevision())
+            .addAllUsers(state.users())
+            .addAllRoles(state.roles())
+            .addAllAlarms(state.alarms())
+            .addAllQuotas(state.quotas());
+    for (var lease : state.leases()) {
+      saved.addLeases(
+          SavedLease.newBuilder()
+              .setId(lease.id())
+              .setTtlSeconds(lease.ttl())
+              .setRemainingSeconds(lease.remainingTtl()));
+    }
+    return saved.build();
   }
 
   /** Undoing an entry that is newer than the view leaves the view's value as it is. */

@@ -40,10 +40,6 @@ final class StreamChoice {
   private Optional<BooleanSupplier> barrier = Optional.empty();
 
   private record End(SavedStream stream, StreamEnd saved) {
-    ChangesFile lastFile() {
-      return stream.changes().getLast();
-    }
-
     long lastWriter() {
       return stream.changes().reversed().stream()
           .mapToLong(ChangesFile::writer)
@@ -237,7 +233,7 @@ final class StreamChoice {
                     context,
                     end.stream.id(),
                     end.saved.revision(),
-                    end.lastFile().number(),
+                    end.stream.changes().getLast().number(),
                     previous));
   }
 
