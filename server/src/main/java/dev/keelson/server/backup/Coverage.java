@@ -95,7 +95,7 @@ public final class Coverage {
           String gap =
               "the changes from revision %d to %d were not saved, or have been deleted"
                   .formatted(end + 1, stream.begin().revision() - 1);
-          problems.add(new Problem("", gap, true));
+          problems.add(Problem.warning(gap));
         }
         if (stream.backups().isEmpty()) {
           if (!isRepeated(stream, history)) {
@@ -115,7 +115,7 @@ public final class Coverage {
     if (histories.size() > 1) {
       String ids = String.join(", ", histories.stream().map(History::id).toList());
       String several = "there are different timelines: a restore needs --timeline with one of ";
-      problems.add(new Problem("", several + ids, true));
+      problems.add(Problem.warning(several + ids));
     }
     return this;
   }
@@ -215,11 +215,9 @@ public final class Coverage {
   }
 
   private static Problem needsStaleState(Doubt doubt) {
-    return new Problem(
-        "",
+    return Problem.warning(
         "the %s of revisions %d to %d were not saved: a restore needs --allow-stale-state"
-            .formatted(doubt.what(), doubt.after().revision() + 1, doubt.last().revision()),
-        true);
+            .formatted(doubt.what(), doubt.after().revision() + 1, doubt.last().revision()));
   }
 
   private static List<Span> joined(List<Span> pieces) {

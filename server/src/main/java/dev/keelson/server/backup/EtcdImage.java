@@ -34,24 +34,18 @@ import java.util.zip.CheckedOutputStream;
  */
 public final class EtcdImage {
   private final long bytes;
-  private final Writing writing;
+  private final Recipients.Content writing;
   private final Recipients recipients;
   private String fileDigest = "";
 
-  /** Writes an image. */
-  @FunctionalInterface
-  interface Writing {
-    void write(OutputStream out) throws IOException;
-  }
-
-  private EtcdImage(long bytes, Writing writing, Recipients recipients) {
+  private EtcdImage(long bytes, Recipients.Content writing, Recipients recipients) {
     this.recipients = recipients;
     this.bytes = bytes;
     this.writing = writing;
   }
 
   /** An image of the same size, for code that wraps {@link #write}. */
-  EtcdImage writtenBy(Writing wrapper) {
+  EtcdImage writtenBy(Recipients.Content wrapper) {
     return new EtcdImage(bytes, wrapper, recipients);
   }
 

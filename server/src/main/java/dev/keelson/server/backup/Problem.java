@@ -14,6 +14,11 @@ import java.nio.file.NoSuchFileException;
 public record Problem(String file, String description, boolean harmless) {
   private static final String UNREADABLE = "cannot be read";
 
+  /** A harmless problem that is not in one file. */
+  static Problem warning(String description) {
+    return new Problem("", description, true);
+  }
+
   static Problem unusable(String file, IOException cause) {
     String description =
         switch (cause) {

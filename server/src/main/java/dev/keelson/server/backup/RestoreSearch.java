@@ -50,10 +50,8 @@ final class RestoreSearch {
     }
     if (request.history().isEmpty() && timelines.all().size() > 1) {
       search.warnings.add(
-          new Problem(
-              "",
-              "restoring the only timeline that had begun by then, " + timeline.describe(),
-              true));
+          Problem.warning(
+              "restoring the only timeline that had begun by then, " + timeline.describe()));
     }
     if (request.wanted() instanceof Wanted.Newest && !timeline.isUnidentified()) {
       search.checkNothingFollows(timelines, timeline);
@@ -79,7 +77,7 @@ final class RestoreSearch {
             "%s. To ignore them, add --revision=%d. They are listed as timeline %s"
                 .formatted(finding, timeline.end().revision(), later.id()));
       }
-      warnings.add(new Problem("", opener.place() + " " + finding, true));
+      warnings.add(Problem.warning(opener.place() + " " + finding));
     }
   }
 
@@ -159,12 +157,10 @@ final class RestoreSearch {
     exact.warnings.addAll(warnings);
     // An outage looks like a jump of the clock, so an occurrence can go unnoticed.
     exact.warnings.add(
-        new Problem(
-            "",
+        Problem.warning(
             ("the clock was set back, so %s may have occurred more than once."
                     + " Only revision %d is saved for it; check that this is the state you want")
-                .formatted(time, head.getRevision()),
-            true));
+                .formatted(time, head.getRevision())));
     return exact.open(found.getFirst().stream());
   }
 
@@ -304,7 +300,7 @@ final class RestoreSearch {
                 reached.revision() + 1,
                 next.revision(),
                 next.time());
-    return Optional.of(new Problem("", line, true));
+    return Optional.of(Problem.warning(line));
   }
 
   /** What is missing between the end of the replay and the requested state. */
@@ -380,11 +376,9 @@ final class RestoreSearch {
               .formatted(lack, exact, revision, exact),
           problems);
     }
-    return new Problem(
-        "",
+    return Problem.warning(
         "%s: restoring their state at revision %d, and every lease that has keys"
-            .formatted(lack, exact),
-        true);
+            .formatted(lack, exact));
   }
 
   private static MissingException missing(String what, List<Problem> causes) {
