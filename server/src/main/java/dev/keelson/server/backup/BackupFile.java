@@ -50,6 +50,11 @@ record BackupFile(long epochSeconds, long revision, String stream, boolean encry
     return name().replace(PREFIX, DIGEST_PREFIX).replace(".db.age", "-") + hex;
   }
 
+  /** Whether {@link #digestName} can have returned this name. */
+  static boolean isDigestName(String name) {
+    return name.matches(DIGEST_PREFIX + "\\d{8}T\\d{6}Z-\\d+-[0-9a-f]{8}-[0-9a-f]{64}");
+  }
+
   /** The full backups of all streams in a location, ordered by revision and then by time. */
   static NavigableMap<BackupFile, Stored> list(BackupPlace place) throws IOException {
     var files = new TreeMap<BackupFile, Stored>(ORDER);

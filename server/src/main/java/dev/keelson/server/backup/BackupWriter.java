@@ -73,7 +73,7 @@ final class BackupWriter {
     this.trial = trial;
     this.storeFailed = storeFailed;
     this.schedule = new BackupSchedule(context.rule().intervalSeconds(), source);
-    this.check = new RestorabilityCheck(place, source);
+    this.check = new RestorabilityCheck(context);
     this.retention = new Retention(context, check, ours);
   }
 

@@ -82,8 +82,10 @@ final class ChangeStream {
    * Continues a stream.
    *
    * @param previous the last head of the timeline
+   * @param end the last head of this stream, which may be older
    */
-  ChangeStream(Context context, String id, long revision, int fileNumber, PartHead previous) {
+  ChangeStream(
+      Context context, String id, long revision, int fileNumber, PartHead previous, PartHead end) {
     this.carried =
         PartHead.newBuilder()
             .setTimeline(previous.getTimeline())
@@ -96,8 +98,9 @@ final class ChangeStream {
     this.context = context;
     if (fileNumber > 0 && !context.place.filesGrow()) {
       var head = carried.clone().setAfterRevision(revision).setRevision(revision);
-      if (previous.hasPoint() && previous.getRevision() == revision) {
-        head.setPoint(previous.getPoint());
+      head.setBeforeEpochSeconds(end.getBeforeEpochSeconds());
+      if (end.hasPoint() && end.getRevision() == revision) {
+        head.setPoint(end.getPoint());
       }
       placeholder = Optional.of(head.build());
     }
@@ -112,7 +115,7 @@ final class ChangeStream {
   static ChangeStream begin(Context context, PartHead previous) throws IOException {
     String id = "%08x".formatted(context.source.random().nextInt(Integer.MAX_VALUE));
     var next = previous.toBuilder().setStreamNumber(previous.getStreamNumber() + 1).build();
-    return new ChangeStream(context, id, context.store.read(StoreContent::revision), 0, next);
+    return new ChangeStream(context, id, context.store.read(StoreContent::revision), 0, next, next);
   }
 
   /** The ID of its timeline. */

@@ -3,12 +3,16 @@ package dev.keelson.server.backup;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toSet;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
 import com.google.common.io.ByteStreams;
+import dev.keelson.api.timeline.LogPoint;
 import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.server.backup.BackupPlace.Stored;
+import dev.keelson.server.state.timeline.StoreTimeline;
+import dev.keelson.server.state.timeline.StoreTimeline.Relation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -37,6 +41,7 @@ final class RestorabilityCheck {
 
   private final BackupPlace place;
   private final BackupSource source;
+  private final StoreAccess store;
   private final Map<ChangesFile, Scanned> scans = new HashMap<>();
 
   private HeadCache heads;
@@ -61,9 +66,10 @@ final class RestorabilityCheck {
 
   private record Scanned(Stored stored, ChangesScan scan, long rereadNanos) {}
 
-  RestorabilityCheck(BackupPlace place, BackupSource source) {
-    this.place = place;
-    this.source = source;
+  RestorabilityCheck(ChangeStream.Context context) {
+    this.place = context.place();
+    this.source = context.source();
+    this.store = context.store();
     this.heads = new HeadCache(place);
     this.dueNanos = source.clock().nanoTime();
   }
@@ -73,7 +79,7 @@ final class RestorabilityCheck {
     return checkedEpochSeconds;
   }
 
-  /** True from a finding until the next full backup. */
+  /** True from a finding until a full backup has repaired it. */
   boolean isDamaged() {
     return damaged;
   }
@@ -111,9 +117,15 @@ final class RestorabilityCheck {
   void written(BackupFile backup, ChangesFile before) throws IOException {
     base = backup;
     lastUnneeded = before.number();
+    verified = BackupFile.list(place).get(backup);
+    if (damaged
+        && otherLog(ChangesFile.list(place, backup.stream()), backup.revision(), before)
+            .isPresent()) {
+      findingsInARow++;
+      return;
+    }
     damaged = false;
     checkedEpochSeconds = source.epochSeconds().getAsLong();
-    verified = BackupFile.list(place).get(backup);
     if (findingsInARow > 0) {
       postpone(); // until there are changes to check
     }
@@ -195,7 +207,7 @@ final class RestorabilityCheck {
       boolean matches =
           backup.encrypted()
               ? recorded.contains(backup.digestName(digest.toString()))
-              : Arrays.equals(digest.asBytes(), in.readAllBytes());
+              : Arrays.equals(digest.asBytes(), in.readNBytes(SnapshotDigest.BYTES + 1));
       return matches ? Optional.empty() : problem(file.name(), "is corrupt (its SHA-256 is wrong)");
     } catch (UncheckedIOException e) {
       throw e.getCause();
@@ -220,6 +232,10 @@ final class RestorabilityCheck {
     var own = listed.keySet().stream().filter(isOwn).map(ChangesFile::number).collect(toSet());
     if (!IntStream.rangeClosed(first, current.number()).allMatch(own::contains)) {
       return problem(current.name(), "or a file before it is missing");
+    }
+    var foreign = otherLog(listed, revision, current);
+    if (foreign.isPresent()) {
+      return foreign;
     }
     var plan = plan(listed, revision, current);
     var files = plan.files().stream().filter(file -> file.number() > lastUnneeded).toList();
@@ -259,6 +275,32 @@ final class RestorabilityCheck {
       reached = grows ? Long.MAX_VALUE : Math.max(reached, scan.intactRevision());
     }
     return damage;
+  }
+
+  /**
+   * Finds the upload of a copy of these disks that has arrived after its number was taken. A
+   * restore refuses it, until a backup has a higher revision.
+   */
+  private Optional<Problem> otherLog(
+      Map<ChangesFile, Stored> listed, long revision, ChangesFile current) throws IOException {
+    var numbers = HashMultiset.create(listed.keySet().stream().map(ChangesFile::number).toList());
+    var log = store.read(StoreTimeline::of);
+    for (var file : plan(listed, revision, current).files()) {
+      if (numbers.count(file.number()) > 1
+          && heads
+              .firstIfReadable(file)
+              .filter(head -> head.hasPoint() && head.getRevision() >= revision)
+              .filter(head -> isForeign(head.getPoint(), log))
+              .isPresent()) {
+        return problem(file.name(), "was written by a cluster that runs on a copy of these disks");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isForeign(LogPoint point, StoreTimeline log) {
+    return log.relationOf(point) == Relation.EXCLUDED
+        || log.point().filter(own -> StoreTimeline.conflict(own, point)).isPresent();
   }
 
   private RestorePlan plan(Map<ChangesFile, Stored> listed, long revision, ChangesFile current) {

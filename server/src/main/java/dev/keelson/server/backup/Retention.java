@@ -137,7 +137,8 @@ final class Retention {
       }
     }
     for (var digest : digests) {
-      if (retained.stream().noneMatch(file -> digest.name().startsWith(file.digestName("")))) {
+      if (BackupFile.isDigestName(digest.name())
+          && retained.stream().noneMatch(file -> digest.name().startsWith(file.digestName("")))) {
         delete(digest.name(), "its backup was deleted", progress);
       }
     }

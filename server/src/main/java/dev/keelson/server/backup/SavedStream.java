@@ -200,7 +200,7 @@ final class SavedStream {
   Set<Long> writers() {
     return changes.stream()
         .map(ChangesFile::writer)
-        .filter(writer -> writer != 0)
+        .filter(writer -> writer != 0 && writer != ChangesFile.PLACEHOLDER)
         .collect(Collectors.toSet());
   }
 

@@ -118,7 +118,10 @@ final class StreamChoice {
       revision = Math.max(revision, file.after());
       number = Math.max(number, file.number());
     }
-    return Optional.of(new ChangeStream(context, stream.id(), revision, number, head));
+    var end =
+        PartHead.newBuilder()
+            .setBeforeEpochSeconds(stream.backups().getLast().beforeEpochSeconds());
+    return Optional.of(new ChangeStream(context, stream.id(), revision, number, head, end.build()));
   }
 
   /** The stream of this cluster's newest backup, if it can be continued. */
@@ -234,7 +237,8 @@ final class StreamChoice {
                     end.stream.id(),
                     end.saved.revision(),
                     end.stream.changes().getLast().number(),
-                    previous));
+                    previous,
+                    end.saved.head()));
   }
 
   private ChangeStream beginStream(Timeline timeline) throws IOException {

@@ -15,6 +15,7 @@ import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.engine.MemoryEngine;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /** A store and its backups, driven by a test. Members with the same tens digit are one cluster. */
 final class BackupMember {
@@ -45,6 +47,7 @@ final class BackupMember {
   boolean likeBucket;
   Interceptor beforeCall = _ -> {};
   String unreadableFile = "";
+  UnaryOperator<InputStream> responses = in -> in;
 
   private final long disk;
   private final ManualClock clock;
@@ -118,7 +121,8 @@ final class BackupMember {
                 return false;
               }
               try {
-                return method.invoke(place, arguments);
+                var result = method.invoke(place, arguments);
+                return result instanceof InputStream in ? responses.apply(in) : result;
               } catch (InvocationTargetException e) {
                 throw e.getCause();
               }

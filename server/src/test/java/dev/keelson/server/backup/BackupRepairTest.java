@@ -8,7 +8,9 @@ import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.server.config.BackupLocation;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.support.age.Recipients;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -112,6 +114,35 @@ class BackupRepairTest {
     }
     assertThat(member.files("keelson-")).hasSize(backups);
     assertThat(member.backups().status().checkedEpochSeconds()).isEqualTo(member.now());
+  }
+
+  @Test
+  void responseThatExceedsTheListedSizeIsNotBuffered() throws IOException {
+    var backup = directory.resolve(member.files("keelson-").getFirst());
+    Files.setLastModifiedTime(backup, FileTime.fromMillis(1));
+    var surplus = new ByteArrayInputStream(new byte[1 << 20]);
+    member.responses =
+        in -> {
+          member.responses = next -> next;
+          return new SequenceInputStream(in, surplus);
+        };
+
+    member.runAfter(5);
+
+    assertThat(member.files("keelson-")).hasSize(2);
+    assertThat(surplus.available()).isPositive();
+  }
+
+  @Test
+  void placeholdersDoNotRelateTheStreamsOfTwoClusters() throws IOException {
+    for (String id : List.of("aaaaaaaa", "bbbbbbbb")) {
+      Files.createFile(
+          directory.resolve(new ChangesFile(id, 1, 2, ChangesFile.PLACEHOLDER).name()));
+    }
+
+    var streams = SavedStream.all(new BackupDirectory(new PosixDisk(), directory), _ -> {});
+
+    assertThat(streams.getLast().sharesWriterWith(streams.get(1))).isFalse();
   }
 
   @Test

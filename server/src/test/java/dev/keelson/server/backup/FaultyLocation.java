@@ -47,12 +47,6 @@ final class FaultyLocation {
    */
   boolean hasLostFile;
 
-  /**
-   * Whether uploads can arrive late. A late one of a disk copy puts two logs into a stream, which a
-   * restore refuses and the check does not find.
-   */
-  boolean delaysUploads = true;
-
   private final Random random;
   private final Supplier<BackupPlace> withKeys;
   private final BackupDirectory temporary;
@@ -192,7 +186,7 @@ final class FaultyLocation {
       timelineOfStream.put(file.get().stream(), head.getTimeline().getId());
       arrived = listener.sending(member, head);
     }
-    if (timesOut && delaysUploads && place instanceof RecordingPlace && !place.filesGrow()) {
+    if (timesOut && place instanceof RecordingPlace && !place.filesGrow()) {
       late.add(new Upload(name, part, arrived));
       throw new IOException("timed out");
     }

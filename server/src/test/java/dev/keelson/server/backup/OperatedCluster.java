@@ -303,11 +303,6 @@ final class OperatedCluster implements LogReader, AutoCloseable {
     steps.add(past.size());
   }
 
-  /** The same in a cluster and its disk copies. */
-  long firstDisk() {
-    return start.firstDisk;
-  }
-
   Member leader() {
     return members.get(leader);
   }

@@ -13,6 +13,7 @@ import dev.keelson.server.backup.OperatedCluster.Member;
 import dev.keelson.server.bootstrap.restore.StoreOrigin;
 import dev.keelson.server.model.StoreImage;
 import dev.keelson.server.model.StoreModel.Step;
+import dev.keelson.server.state.timeline.StoreTimeline;
 import dev.keelson.server.support.age.Identities;
 import dev.keelson.server.support.age.Recipients;
 import java.io.IOException;
@@ -220,9 +221,6 @@ public final class OperatorModel implements OperatedCluster.Site {
   }
 
   private void add(OperatedCluster cluster) throws IOException {
-    faults.deliver();
-    var disks = new HashSet<>(Set.of(cluster.firstDisk()));
-    faults.delaysUploads = running.stream().allMatch(other -> disks.add(other.firstDisk()));
     if (running.size() == MAX_CLUSTERS || random.nextInt(3) == 0) {
       running.remove(random.nextInt(running.size())).close();
     }
@@ -548,6 +546,11 @@ public final class OperatorModel implements OperatedCluster.Site {
           .as("a cluster leaves its timeline only if another one took it")
           .noneMatch(
               other -> !isLate && !other.isEmpty() && other.getLast().cluster.equals(part.cluster));
+    }
+    var point = part.head.getPoint();
+    if (isLate && parts.stream().anyMatch(p -> StoreTimeline.conflict(p.head.getPoint(), point))) {
+      count("late uploads of another log");
+      return; // no restore may return it
     }
     int at = parts.size();
     while (at > 0 && parts.get(at - 1).isAfter(part)) {

@@ -292,6 +292,15 @@ class RetentionTest {
   }
 
   @Test
+  void aFileThatOnlyResemblesADigestIsNeverDeleted() throws IOException {
+    var sums = Files.writeString(directory.resolve("sha256-sums.txt"), "of the operator");
+
+    backUpHourly(member(11, 1, HOUR), 3);
+
+    assertThat(sums).exists();
+  }
+
+  @Test
   void filesOfAnotherClusterAreNeverDeleted() throws IOException {
     var real = member(11, 2, 2 * HOUR);
     backUpHourly(real, 2);

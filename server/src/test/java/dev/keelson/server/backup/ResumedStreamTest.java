@@ -1,0 +1,137 @@
+package dev.keelson.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.keelson.machine.testing.ManualClock;
+import dev.keelson.server.backup.OperatedCluster.Member;
+import dev.keelson.server.model.StoreImage;
+import dev.keelson.server.support.age.Identities;
+import dev.keelson.server.support.age.Recipients;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A writer resumes a stream in a bucket, where a placeholder takes the next file number. */
+class ResumedStreamTest implements OperatedCluster.Site {
+  private final Random random = new Random(1);
+  private final ManualClock clock = new ManualClock(1);
+  private Recipients recipients = Recipients.NONE;
+  private Identities identities = Identities.NONE;
+
+  @TempDir private Path folder;
+
+  @Test
+  void lateUploadOfADiskCopyIsReportedUntilABackupHasPassedIt() throws IOException {
+    try (var original = OperatedCluster.bootstrap(this)) {
+      saveAfter(original, 1);
+      try (var copy = original.copied(0, OptionalLong.empty())) {
+        int saved = ChangesFile.list(bucket()).size();
+        writeUpTo(original, 10);
+        saveAfter(original, 1);
+        var sent = ChangesFile.list(bucket());
+        var late = folder.resolve("bucket").resolve(sent.get(saved).name());
+        Files.move(late, folder.resolve("late"));
+        for (var file : sent.subList(saved, sent.size())) {
+          bucket().delete(file.name());
+        }
+        long revision = writeUpTo(copy, 3);
+        saveAfter(copy, 1);
+        Files.move(folder.resolve("late"), late);
+
+        assertThatThrownBy(() -> restore(new Wanted.AtRevision(revision)))
+            .hasMessageContaining("copies of the same disks");
+        for (int minute = 0; minute < 10; minute++) {
+          saveAfter(copy, 60);
+          assertThat(copy.leader().backups.status().incomplete()).isTrue();
+        }
+        assertThat(BackupFile.list(bucket())).as("repairs back off").hasSizeLessThan(7);
+
+        writeUpTo(copy, 20);
+        saveAfter(copy, OperatedCluster.INTERVAL_SECONDS);
+        saveAfter(copy, 60);
+        assertThat(copy.leader().backups.status().incomplete()).isFalse();
+        copy.model().assertIsNewest(restore(new Wanted.Newest()));
+      }
+    }
+  }
+
+  @Test
+  void placeholderDoesNotCoverTheTimeOfAnotherStream() throws IOException {
+    var key = AgeKey.generate(folder.resolve("key"));
+    identities = key.identities();
+    recipients = key.recipients();
+    try (var cluster = OperatedCluster.bootstrap(this)) {
+      saveAfter(cluster, 1);
+      // Another key begins a stream, whose backup is lost. The old key then resumes the first one.
+      recipients = AgeKey.generate(folder.resolve("other")).recipients();
+      cluster.leader().restart();
+      writeUpTo(cluster, 3);
+      saveAfter(cluster, 60);
+      bucket().delete(BackupFile.list(bucket()).lastKey().name());
+      var time = Instant.ofEpochSecond(cluster.now() + 100);
+      clock.advance(TimeUnit.SECONDS.toNanos(200));
+      recipients = key.recipients();
+      cluster.leader().restart();
+      saveAfter(cluster, 1);
+
+      assertThatThrownBy(() -> restore(new Wanted.AtTime(time))).hasMessageContaining(" lacks ");
+    }
+  }
+
+  private static long writeUpTo(OperatedCluster cluster, long revision) {
+    while (cluster.model().last().revision() < revision) {
+      cluster.write();
+    }
+    return cluster.model().last().revision();
+  }
+
+  private void saveAfter(OperatedCluster cluster, long seconds) {
+    clock.advance(TimeUnit.SECONDS.toNanos(seconds));
+    cluster.leader().save();
+  }
+
+  private StoreImage restore(Wanted wanted) throws IOException {
+    var temporary = new BackupDirectory(RecordingPlace.unsyncedDisk(), scratch());
+    var request = new SavedStore.Request(wanted, Optional.empty(), false);
+    try (var saved = SavedStore.open(bucket(), request, temporary)) {
+      return StoreImage.of(saved);
+    }
+  }
+
+  private BackupPlace bucket() {
+    return new RecordingPlace(folder.resolve("bucket"), true, _ -> {}, identities);
+  }
+
+  @Override
+  public BackupPlace placeOf(Member member) {
+    return bucket();
+  }
+
+  @Override
+  public Random random() {
+    return random;
+  }
+
+  @Override
+  public ManualClock clock() {
+    return clock;
+  }
+
+  @Override
+  public Recipients recipients() {
+    return recipients;
+  }
+
+  @Override
+  public Path scratch() {
+    return folder.resolve("scratch");
+  }
+}
