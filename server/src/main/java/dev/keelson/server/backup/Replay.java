@@ -52,9 +52,6 @@ final class Replay implements SavedStream.PartConsumer {
   private Optional<ChangesFile> file = Optional.empty();
   private boolean atBase = true;
 
-  /** The file's number is taken twice. Only the next file shows whether it is of another log. */
-  private boolean mayBeLate;
-
   /** Parts were lost that may have changed the state without advancing the revision. */
   private boolean lost;
 
@@ -128,7 +125,6 @@ final class Replay implements SavedStream.PartConsumer {
   @Override
   public boolean begin(ChangesFile next, boolean isAfterGap) {
     lost |= isAfterGap && (file.isEmpty() || !isBeforeBase());
-    mayBeLate = file.filter(other -> other.number() == next.number()).isPresent();
     file = Optional.of(next);
     if (next.after() > cursor.complete()) {
       continuations.add(next.after());
@@ -188,7 +184,8 @@ final class Replay implements SavedStream.PartConsumer {
         decoders
             .computeIfAbsent(file.orElseThrow().writer(), unused -> new StateDecoder())
             .expand(part.content());
-    if (isOfOtherLog(head)) {
+    conflict = stream.isContradicted(file.orElseThrow(), part) && !isOlder(head);
+    if (conflict || isOfOtherLog(head)) {
       return false;
     }
     if (isOlder(head)) {
@@ -231,7 +228,6 @@ final class Replay implements SavedStream.PartConsumer {
       reached = Moment.of(head);
     }
     return reached.revision() <= limit.revision()
-        || mayBeLate
         || unsettled.isPresent()
         || (laterLeases.isEmpty() && lookAhead-- > 0);
   }

@@ -286,7 +286,8 @@ final class RestorabilityCheck {
     var numbers = HashMultiset.create(listed.keySet().stream().map(ChangesFile::number).toList());
     var log = store.read(StoreTimeline::of);
     for (var file : plan(listed, revision, current).files()) {
-      if (numbers.count(file.number()) > 1
+      // Retention deletes its placeholder once it is the first file of the plan.
+      if ((numbers.count(file.number()) > 1 || file.after() < revision)
           && heads
               .firstIfReadable(file)
               .filter(head -> head.hasPoint() && head.getRevision() >= revision)

@@ -9,10 +9,12 @@ import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.etcd.store.ChangeConsumer;
 import dev.keelson.etcd.store.StoredChange;
 import dev.keelson.server.backup.PartReader.Part;
+import dev.keelson.server.state.timeline.StoreTimeline;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -272,16 +274,77 @@ final class SavedStream {
       forEachPart(
           after,
           last,
-          part -> {
-            for (SavedChange change : cursor.accept(part).orElse(List.of())) {
-              if (change.getMain() <= last) {
-                consumer.change(parse(change));
-              }
+          new PartConsumer() {
+            private Optional<ChangesFile> file = Optional.empty();
+
+            @Override
+            public boolean begin(ChangesFile next, boolean isAfterGap) {
+              file = Optional.of(next);
+              return true;
             }
-            return cursor.complete() < last && !enough.getAsBoolean();
+
+            @Override
+            public boolean part(Part part) throws IOException {
+              if (isContradicted(file.orElseThrow(), part)) {
+                return true;
+              }
+              for (SavedChange change : cursor.accept(part).orElse(List.of())) {
+                if (change.getMain() <= last) {
+                  consumer.change(parse(change));
+                }
+              }
+              return cursor.complete() < last && !enough.getAsBoolean();
+            }
           });
     }
     return Math.min(cursor.complete(), last);
+  }
+
+  /**
+   * Whether a later object has other changes in place of these, as after a disk copy's late upload.
+   * Points of the log alone do not show that once a second election has followed.
+   */
+  boolean isContradicted(ChangesFile file, Part part) throws IOException {
+    var own = part.content().getChangesList();
+    int index = Collections.binarySearch(changes, file, ChangesFile.ORDER);
+    for (var next : changes.subList(index + 1, changes.size())) {
+      // The parts of one transaction follow each other without overlapping.
+      if (place.filesGrow() || own.isEmpty() || next.after() >= part.head().getRevision()) {
+        break;
+      }
+      if (heads
+          .firstIfReadable(next)
+          .filter(PartHead::hasPoint)
+          .filter(
+              head ->
+                  part.head().hasPoint()
+                      && StoreTimeline.conflict(head.getPoint(), part.head().getPoint()))
+          .isPresent()) {
+        return true;
+      }
+      var theirs = new HashMap<List<Long>, SavedChange>();
+      boolean unused =
+          new ChangesScan(place, next, reading)
+              .read(
+                  other -> {
+                    other
+                        .content()
+                        .getChangesList()
+                        .forEach(each -> theirs.put(positionOf(each), each));
+                    return true;
+                  });
+      for (var change : own) {
+        var other = theirs.get(positionOf(change));
+        if (other != null && !parse(other).equals(parse(change))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static List<Long> positionOf(SavedChange change) {
+    return List.of(change.getMain(), change.getSub());
   }
 
   static StoredChange parse(SavedChange change) throws IOException {

@@ -389,6 +389,12 @@ final class StreamChoice {
         low = middle;
       }
     }
+    // Another cluster has continued from before an upload that arrived after its number was taken.
+    if (low > 0
+        && low < files.size() - 1
+        && files.get(low - 1).number() == files.get(low).number()) {
+      low--;
+    }
     return PartReader.heads(stream.place(), files.get(low), 0).reversed().stream()
         .map(PartReader.Head::head)
         .filter(head -> head.hasPoint() && store.relationOf(head.getPoint()) == Relation.INCLUDED)

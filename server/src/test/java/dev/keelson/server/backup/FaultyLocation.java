@@ -47,6 +47,12 @@ final class FaultyLocation {
    */
   boolean hasLostFile;
 
+  /** Whether every upload of changes times out and arrives late. */
+  private boolean delaysUploads;
+
+  /** Whether an upload of another log has arrived. A restore may find that it can ignore it. */
+  boolean hasOtherLog;
+
   private final Random random;
   private final Supplier<BackupPlace> withKeys;
   private final BackupDirectory temporary;
@@ -142,7 +148,7 @@ final class FaultyLocation {
       member.hasFinding = false;
     } else if (!member.hasFinding) {
       member.hasFinding = true;
-      assertThat(hasLostFile || !restoresNewest(member, false))
+      assertThat(hasLostFile || hasOtherLog || !restoresNewest(member, false))
           .as("the check fails only if the newest restore fails or reports damage")
           .isTrue();
     }
@@ -186,11 +192,27 @@ final class FaultyLocation {
       timelineOfStream.put(file.get().stream(), head.getTimeline().getId());
       arrived = listener.sending(member, head);
     }
-    if (timesOut && place instanceof RecordingPlace && !place.filesGrow()) {
+    if ((timesOut || delaysUploads) && canArriveLate(place)) {
       late.add(new Upload(name, part, arrived));
       throw new IOException("timed out");
     }
     arrived.run();
+  }
+
+  boolean canDelayUploads() throws IOException {
+    try (var place = withKeys.get()) {
+      return canArriveLate(place);
+    }
+  }
+
+  void saveLate(Member member) {
+    delaysUploads = true;
+    member.save();
+    delaysUploads = false;
+  }
+
+  private static boolean canArriveLate(BackupPlace place) {
+    return place instanceof RecordingPlace && !place.filesGrow();
   }
 
   private void deleting(Member member, String name) throws IOException {

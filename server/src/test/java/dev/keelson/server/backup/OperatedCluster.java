@@ -303,6 +303,11 @@ final class OperatedCluster implements LogReader, AutoCloseable {
     steps.add(past.size());
   }
 
+  /** Whether both logs have the same entry at an index. Request IDs are random. */
+  boolean hasEntry(OperatedCluster other, long index) {
+    return index <= base || read(index, index + 1, 0).equals(other.read(index, index + 1, 0));
+  }
+
   Member leader() {
     return members.get(leader);
   }

@@ -13,7 +13,6 @@ import dev.keelson.server.backup.OperatedCluster.Member;
 import dev.keelson.server.bootstrap.restore.StoreOrigin;
 import dev.keelson.server.model.StoreImage;
 import dev.keelson.server.model.StoreModel.Step;
-import dev.keelson.server.state.timeline.StoreTimeline;
 import dev.keelson.server.support.age.Identities;
 import dev.keelson.server.support.age.Recipients;
 import java.io.IOException;
@@ -71,6 +70,11 @@ public final class OperatorModel implements OperatedCluster.Site {
     boolean isAfter(Saved other) {
       int order = Long.compare(head.getPoint().getIndex(), other.head.getPoint().getIndex());
       return order > 0 || (order == 0 && sentNanos > other.sentNanos);
+    }
+
+    boolean excludes(Saved other) {
+      long index = Math.min(head.getPoint().getIndex(), other.head.getPoint().getIndex());
+      return !cluster.hasEntry(other.cluster, index);
     }
 
     Step state() {
@@ -200,11 +204,23 @@ public final class OperatorModel implements OperatedCluster.Site {
     } else if (kind < 14) {
       faults.deliver();
     } else if (kind < 22) {
-      var fault =
-          faults.works() ? any(List.of(Fault.QUOTA, Fault.LISTINGS, Fault.TIMEOUTS)) : Fault.NONE;
+      var kinds = List.of(Fault.QUOTA, Fault.LISTINGS, Fault.TIMEOUTS);
+      var fault = faults.works() ? any(kinds) : Fault.NONE;
       events.add(fault.name());
       faults.set(fault);
+    } else if (kind < 24 && faults.canDelayUploads()) {
+      copyDuringUpload(any(running));
     }
+  }
+
+  /** A disk copy continues the stream while an upload of the original is in flight. */
+  private void copyDuringUpload(OperatedCluster original) throws IOException {
+    events.add("copy during an upload");
+    var copy = original.copied(0, OptionalLong.empty());
+    IntStream.range(0, random.nextInt(1, 8)).forEach(_ -> original.write());
+    faults.saveLate(original.leader());
+    copy.leader().save();
+    add(copy);
   }
 
   /** The old leader saves once more before it learns of the new one. */
@@ -273,6 +289,10 @@ public final class OperatorModel implements OperatedCluster.Site {
         || !cluster.members.stream().allMatch(member -> member.hasMount && member.hasKey)) {
       return;
     }
+    if (faults.hasOtherLog) {
+      pass(OperatedCluster.INTERVAL_SECONDS); // its repairs may have backed off
+      pass(60);
+    }
     try (var place = location.apply(identities)) {
       var stream =
           Timelines.read(place, _ -> {})
@@ -311,10 +331,7 @@ public final class OperatorModel implements OperatedCluster.Site {
     count("repairs");
   }
 
-  /**
-   * Newer backups become corrupt while the members are down, and then all expire in a full
-   * location.
-   */
+  /** Newer backups become corrupt while the members are down, and expire in a full location. */
   private void corruptAndFill() throws IOException {
     try (var place = location.apply(identities)) {
       if (!(place instanceof RecordingPlace)) {
@@ -547,9 +564,8 @@ public final class OperatorModel implements OperatedCluster.Site {
           .noneMatch(
               other -> !isLate && !other.isEmpty() && other.getLast().cluster.equals(part.cluster));
     }
-    var point = part.head.getPoint();
-    if (isLate && parts.stream().anyMatch(p -> StoreTimeline.conflict(p.head.getPoint(), point))) {
-      count("late uploads of another log");
+    if (isLate && parts.stream().anyMatch(part::excludes)) {
+      faults.hasOtherLog = true;
       return; // no restore may return it
     }
     int at = parts.size();

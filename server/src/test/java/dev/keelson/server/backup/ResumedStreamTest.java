@@ -3,6 +3,7 @@ package dev.keelson.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.keelson.etcd.store.StoredChange;
 import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.server.backup.OperatedCluster.Member;
 import dev.keelson.server.model.StoreImage;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -48,7 +50,12 @@ class ResumedStreamTest implements OperatedCluster.Site {
 
         assertThatThrownBy(() -> restore(new Wanted.AtRevision(revision)))
             .hasMessageContaining("copies of the same disks");
-        for (int minute = 0; minute < 10; minute++) {
+        var stream = SavedStream.all(bucket(), _ -> {}).getFirst();
+        var forUndo = new ArrayList<StoredChange>();
+        assertThat(stream.forEachChange(1, revision, forUndo::add, () -> false))
+            .isEqualTo(revision);
+        assertThat(forUndo).allMatch(copy.model()::has);
+        for (int minute = 0; minute < 60; minute++) { // until retention has deleted the placeholder
           saveAfter(copy, 60);
           assertThat(copy.leader().backups.status().incomplete()).isTrue();
         }
