@@ -129,8 +129,12 @@ final class BackupWriter {
     }
     log.error("backup failed place={} reason={}", place, cause.toString());
     try {
-      return cause instanceof BackupPlace.FullException
-          && retention.freeSpace(written, unused -> health.progress());
+      if (!(cause instanceof BackupPlace.FullException)) {
+        return false;
+      }
+      ReadListener progress = unused -> health.progress();
+      check.verifyNewest(backups(written::equals), progress).ifPresent(this::reportDamage);
+      return retention.freeSpace(written, progress);
     } catch (IOException | RuntimeException | LinkageError e) {
       log.warn("failed to delete expired backups place={} reason={}", place, e.toString());
       return false;

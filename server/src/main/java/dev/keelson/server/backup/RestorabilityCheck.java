@@ -174,6 +174,20 @@ final class RestorabilityCheck {
     return problem;
   }
 
+  /** Checks only the newest backup, for a location that is too full for the regular check. */
+  Optional<Problem> verifyNewest(List<BackupFile> backups, ReadListener reading)
+      throws IOException {
+    var stored = backups.isEmpty() ? null : BackupFile.list(place).get(backups.getLast());
+    if (damaged || stored == null || stored.equals(verified)) {
+      return Optional.empty();
+    }
+    var fault = verify(backups.getLast(), stored, reading);
+    verified = fault.isEmpty() ? stored : null;
+    var corruption = fault.filter(found -> !found.harmless() && !found.isReadError());
+    damaged = corruption.isPresent();
+    return corruption;
+  }
+
   private void postpone() {
     dueNanos = source.clock().nanoTime() + TimeUnit.SECONDS.toNanos(place.pace().lookSeconds());
   }

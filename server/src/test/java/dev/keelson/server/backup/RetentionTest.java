@@ -276,6 +276,7 @@ class RetentionTest {
 
     assertThat(member.files("keelson-")).isEqualTo(backups.subList(deleted, 3));
     assertThat(member.files("sha256-")).hasSize(fault.equals("corrupt") ? 3 : 1);
+    assertThat(member.backups().status().incomplete()).isEqualTo(fault.equals("corrupt"));
   }
 
   @Test

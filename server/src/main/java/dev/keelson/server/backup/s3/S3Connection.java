@@ -7,6 +7,11 @@ import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -45,7 +50,6 @@ public final class S3Connection {
                         .defaultProfileName(settings.profileName()))
             .httpClient(AwsHttpService.client(settings))
             .region(region)
-            .crossRegionAccessEnabled(true)
             .forcePathStyle(settings.isPathStyle())
             .credentialsProvider(
                 DefaultCredentialsProvider.builder()
@@ -59,19 +63,29 @@ public final class S3Connection {
   /** Many servers support neither chunked uploads nor the newer checksums. */
   static S3ClientBuilder prepared(Consumer<ClientOverrideConfiguration.Builder> profile) {
     return S3Client.builder()
+        .crossRegionAccessEnabled(true)
         .overrideConfiguration(
             profile.andThen(
                 client ->
                     client
                         .apiCallAttemptTimeout(LONGEST_REQUEST)
-                        .addExecutionInterceptor(new XmlLimit())))
-        .serviceConfiguration(
-            service ->
-                service
-                    .chunkedEncodingEnabled(false)
-                    .expectContinueThresholdInBytes(EXPECT_CONTINUE_BYTES))
+                        .addExecutionInterceptor(new XmlLimit())
+                        .addExecutionInterceptor(new SmallUploads())))
+        .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
+  }
+
+  /** The SDK ignores its own threshold for {@code Expect} if cross-region access is enabled. */
+  private static final class SmallUploads implements ExecutionInterceptor {
+    @Override
+    public SdkHttpRequest modifyHttpRequest(
+        Context.ModifyHttpRequest context, ExecutionAttributes attributes) {
+      var length = context.requestBody().flatMap(RequestBody::optionalContentLength);
+      return length.filter(bytes -> bytes < EXPECT_CONTINUE_BYTES).isPresent()
+          ? context.httpRequest().toBuilder().removeHeader("Expect").build()
+          : context.httpRequest();
+    }
   }
 
   /** Outside EC2 any region will do, because S3 redirects to that of the bucket. */
