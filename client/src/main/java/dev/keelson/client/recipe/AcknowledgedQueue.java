@@ -11,6 +11,7 @@ import dev.keelson.client.KeyPermission;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Kv;
+import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
 import java.time.Duration;
@@ -104,13 +105,32 @@ public final class AcknowledgedQueue<T> {
   /**
    * Adds an element.
    *
-   * @throws dev.keelson.client.IndefiniteException if the element may have been added
+   * @throws dev.keelson.client.IndefiniteException if the element may have been added. To add it
+   *     exactly once, use {@link #prepareAdd}
    * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt; see {@link Kv} for
    *     the outcome
    */
   public void add(T element) {
     Bytes value = codec.encode(element);
     long unused = kv.put(nextKey(), value);
+  }
+
+  /**
+   * Returns an operation that adds an element as part of a {@link Txn}, also in {@link
+   * Ownership#run} and {@link Delivery#acknowledge(Txn)}. This call only reads. It determines the
+   * element's place in the queue, so execute the operation soon, on a client with the same
+   * namespace.
+   *
+   * <p>Executing the operation twice can deliver the element twice. Give the transaction a
+   * condition that its own writes make false. You can then repeat it after an {@link
+   * dev.keelson.client.IndefiniteException}.
+   *
+   * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt
+   */
+  public Put prepareAdd(T element) {
+    Bytes value = codec.encode(element);
+    return Put.of(
+        ElementId.nextKey(kv, keys.elements(), claims.readingElements, claims.lastPrepared), value);
   }
 
   private Bytes nextKey() {

@@ -7,6 +7,7 @@ import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Kv;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /**
@@ -39,11 +40,18 @@ record ElementId(long position, int deliveries, long tag) {
 
   /** Returns a key for a new element, which is random if the producer may not read the queue. */
   static Bytes nextKey(Kv kv, Bytes prefix, KeyPermission reading) {
+    return nextKey(kv, prefix, reading, new AtomicLong());
+  }
+
+  /** The key also sorts after the {@code last} position, whose element may not be stored yet. */
+  static Bytes nextKey(Kv kv, Bytes prefix, KeyPermission reading, AtomicLong last) {
     UUID random = UUID.randomUUID();
     return reading.ifGranted(
-        () ->
-            new ElementId(nextPosition(kv, prefix), 0, random.getLeastSignificantBits())
-                .under(prefix),
+        () -> {
+          long next = nextPosition(kv, prefix);
+          long position = last.updateAndGet(previous -> Math.max(previous + 1, next));
+          return new ElementId(position, 0, random.getLeastSignificantBits()).under(prefix);
+        },
         () -> prefix.plus(random.toString()));
   }
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Claims the first free element of a queue. Thread-safe. */
 final class QueueClaims {
@@ -32,6 +33,7 @@ final class QueueClaims {
   final QueueScanner scanner;
   final KeyPermission readingElements;
   final KeyPermission readingReserved;
+  final AtomicLong lastPrepared = new AtomicLong();
   private final KeyPermission reserving;
   private final Contention contention = new Contention();
 

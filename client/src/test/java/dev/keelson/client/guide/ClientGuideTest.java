@@ -4,8 +4,10 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.keelson.client.Codec;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.StoreUnderTest;
+import dev.keelson.client.recipe.AcknowledgedQueue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,8 +60,17 @@ class ClientGuideTest {
       await().atMost(ofSeconds(60)).until(() -> client.kv().get("poller").isPresent());
       selector.close();
       examples.services(client);
-      examples.queue(client);
-      assertThat(said).contains("10.0.0.7:8080", "sending welcome");
+      var mail = new AcknowledgedQueue<>(client, "queues/mail", Codec.UTF8);
+      examples.queue(client, () -> await().atMost(ofSeconds(60)).until(mail::size, n -> n == 0));
+      examples.pipeline(client);
+      assertThat(said)
+          .contains("10.0.0.7:8080", "sending welcome", "0 orders, invoice for order 42")
+          .doesNotContain("a handler is still running");
+      var closed = KeelsonClient.connect(endpoint);
+      closed.close();
+      said.clear();
+      examples.consume(new AcknowledgedQueue<>(closed, "queues/mail", Codec.UTF8));
+      assertThat(said).noneMatch(line -> line.startsWith("will be retried"));
     }
   }
 }

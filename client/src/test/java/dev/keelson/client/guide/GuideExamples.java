@@ -1,6 +1,7 @@
 package dev.keelson.client.guide;
 
 import dev.keelson.client.Bytes;
+import dev.keelson.client.ClientClosedException;
 import dev.keelson.client.Codec;
 import dev.keelson.client.Get;
 import dev.keelson.client.IndefiniteException;
@@ -21,7 +22,10 @@ import dev.keelson.client.recipe.LeaderSelector;
 import dev.keelson.client.recipe.ServiceRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The code of docs/start/java-client.md, which contains each part between marks word for word. */
@@ -187,20 +191,67 @@ final class GuideExamples {
     // end
   }
 
-  void queue(KeelsonClient client) throws InterruptedException {
+  void queue(KeelsonClient client, Callable<?> untilShutdown) throws Exception {
     // guide: queue
     var queue =
         new AcknowledgedQueue<>(client, "queues/mail", Codec.UTF8)
             .withRetryDelay(Duration.ofSeconds(5), Duration.ofMinutes(10))
             .withMaxDeliveries(10);
     queue.add("welcome");
-    try (var delivery = queue.take()) {
-      out.accept("sending " + delivery.element());
-      delivery.acknowledge();
-    } catch (RuntimeException e) {
-      out.accept("will be retried: " + e);
+
+    var consumers = Executors.newFixedThreadPool(4);
+    for (int i = 0; i < 4; i++) {
+      consumers.execute(() -> consume(queue));
+    }
+    untilShutdown.call(); // your service runs
+
+    consumers.shutdownNow(); // before you close the client
+    if (!consumers.awaitTermination(30, TimeUnit.SECONDS)) {
+      out.accept("a handler is still running");
     }
     // end
+  }
+
+  // guide: consumer
+  void consume(AcknowledgedQueue<String> queue) {
+    try {
+      while (true) {
+        try (var delivery = queue.take()) {
+          out.accept("sending " + delivery.element());
+          delivery.acknowledge();
+        } catch (ClientClosedException e) {
+          return;
+        } catch (RuntimeException e) {
+          out.accept("will be retried: " + e);
+          TimeUnit.SECONDS.sleep(1); // take itself can fail, for example without a permission
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  // end
+
+  void pipeline(KeelsonClient client) throws InterruptedException {
+    var orders = new AcknowledgedQueue<>(client, "queues/orders", Codec.UTF8);
+    var invoices = new AcknowledgedQueue<>(client, "queues/invoices", Codec.UTF8);
+    // guide: pipeline
+    Txn once =
+        Txn.when("accepted/42")
+            .isAbsent()
+            .then(Put.of("accepted/42", ""), orders.prepareAdd("order 42"));
+    try {
+      client.kv().run(once);
+    } catch (IndefiniteException e) {
+      client.kv().run(once); // adds nothing if the first attempt was executed
+    }
+
+    try (var order = orders.take()) {
+      order.acknowledge(Txn.of(invoices.prepareAdd("invoice for " + order.element())));
+    }
+    // end
+    out.accept(orders.size() + " orders, " + invoices.take().element());
   }
 
   void services(KeelsonClient client) {

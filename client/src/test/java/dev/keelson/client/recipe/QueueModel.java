@@ -8,8 +8,10 @@ import dev.keelson.client.Codec;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.OwnershipLostException;
+import dev.keelson.client.Put;
 import dev.keelson.client.Quota;
 import dev.keelson.client.QuotaExceededException;
+import dev.keelson.client.Txn;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,6 +92,7 @@ final class QueueModel {
         }
         elements.add(new Element(added));
       }
+      addInTransaction();
       if (random.nextInt(3) == 0) {
         for (KeyValue entry : queue.failed()) {
           assertThat(queue.requeue(entry)).isTrue();
@@ -123,6 +126,21 @@ final class QueueModel {
       if (full) {
         root.quotas().delete(quotaPattern);
       }
+    }
+  }
+
+  /** The transaction is repeated, as after an unknown outcome. */
+  private void addInTransaction() throws InterruptedException {
+    String marker = name + "-added/" + added;
+    Txn once = Txn.when(marker).isAbsent().then(Put.of(marker, ""));
+    for (int i = random.nextInt(4); i > 0; i--) {
+      once = once.then(queue.prepareAdd(++added));
+      elements.add(new Element(added));
+    }
+    try (var owner = new DistributedLock(client, name + "-lock", HOUR).acquire()) {
+      assertThat((random.nextBoolean() ? owner.run(once) : client.kv().run(once)).succeeded())
+          .isTrue();
+      assertThat(owner.run(once).succeeded()).isFalse();
     }
   }
 
@@ -164,7 +182,14 @@ final class QueueModel {
     var delivery = requireNonNull(element.held);
     element.held = null;
     int choice = random.nextInt(8);
-    if (choice < 3) {
+    if (choice == 0 && !full) {
+      Txn next = Txn.of(queue.prepareAdd(++added));
+      delivery.acknowledge(next);
+      assertThatThrownBy(() -> delivery.acknowledge(next))
+          .isInstanceOf(OwnershipLostException.class);
+      elements.remove(element);
+      elements.add(new Element(added));
+    } else if (choice < 3) {
       delivery.acknowledge();
       elements.remove(element);
     } else if (choice == 3 && !element.heldByRestricted) {
