@@ -6,7 +6,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /**
  * What a step of {@link Coordination#await} works with. A step without a result names what it waits
@@ -91,7 +90,7 @@ public final class Attempt {
                   changes.onlyDeletes ? spec.withoutPuts() : spec, this::retryNow));
     }
     closeUnwanted();
-    return wakeUps.tryAcquire(nextRun.left().toNanos(), TimeUnit.NANOSECONDS) || !deadline.isOver();
+    return coordination.acquire(wakeUps, nextRun) || !deadline.isOver();
   }
 
   void end() {

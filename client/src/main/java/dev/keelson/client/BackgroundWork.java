@@ -94,15 +94,31 @@ final class BackgroundWork implements Executor {
     return () -> releases.remove(release);
   }
 
+  /** As {@link #onClose}, for an action that ends a wait. It may run more than once. */
+  Runnable wakeOnClose(Runnable wakeUp) {
+    return onClose(
+        () -> {
+          wakeUp.run();
+          return CompletableFuture.completedFuture(null);
+        });
+  }
+
   boolean isClosing() {
     return closing;
   }
 
-  /** Starts all registered releases. */
+  /** Starts all registered releases, and also waits for those that the ended waits add. */
   CompletableFuture<Void> releaseAll() {
     closing = true;
-    return CompletableFuture.allOf(
-        List.copyOf(releases).stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new));
+    var pending =
+        List.copyOf(releases).stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new);
+    return CompletableFuture.allOf(pending)
+        .thenCompose(
+            unused -> isReleased() ? CompletableFuture.completedFuture(null) : releaseAll());
+  }
+
+  private boolean isReleased() {
+    return releases.stream().allMatch(release -> release.get().isDone());
   }
 
   /** Created at the first log line: looking up a logger takes longer than a call. */

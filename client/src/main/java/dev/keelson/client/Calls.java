@@ -168,6 +168,7 @@ final class Calls implements AutoCloseable {
           "cannot make a blocking call on the client's I/O thread: it would deadlock");
     }
     boolean interrupted = false;
+    Runnable forget = Coordination.isWaiting() ? background.wakeOnClose(future::abort) : () -> {};
     try {
       while (true) {
         try {
@@ -180,6 +181,7 @@ final class Calls implements AutoCloseable {
         }
       }
     } finally {
+      forget.run();
       if (interrupted) {
         Thread.currentThread().interrupt();
       }

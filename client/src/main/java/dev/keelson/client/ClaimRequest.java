@@ -61,7 +61,7 @@ final class ClaimRequest {
   }
 
   private Optional<Claim> request(Deadline deadline) throws InterruptedException {
-    if (!lease.claims().reserve(fullKey, deadline)) {
+    if (!lease.claims().reserve(coordination, fullKey, deadline)) {
       return Optional.empty();
     }
     long token = 0;

@@ -6,9 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +45,8 @@ final class ClaimedKeys {
   }
 
   /** Reserves a key for one claim. Returns false if its last removal outlasts the deadline. */
-  boolean reserve(Bytes key, Deadline deadline) throws InterruptedException {
+  boolean reserve(Coordination coordination, Bytes key, Deadline deadline)
+      throws InterruptedException {
     while (true) {
       CompletableFuture<Void> removal;
       synchronized (this) {
@@ -60,9 +59,9 @@ final class ClaimedKeys {
           return true;
         }
       }
-      try {
-        Object unused = lease.lostOr(removal).get(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
-      } catch (TimeoutException | ExecutionException e) {
+      var over = new Semaphore(0);
+      var unused = lease.lostOr(removal).whenComplete((result, failure) -> over.release());
+      if (!coordination.acquire(over, deadline)) {
         return false;
       }
       if (lease.hasEnded()) {

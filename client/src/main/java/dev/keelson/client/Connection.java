@@ -80,13 +80,38 @@ public final class Connection {
    * Waits for a request that releases a lock or a lease, but not so long that an outage delays a
    * shutdown: three seconds, or 100 ms if the client is disconnected. The request continues
    * afterwards. An interrupt does not end the wait, and the interrupt status remains set. A timeout
-   * changes the state to {@link State#DISCONNECTED}.
+   * changes the state to {@link State#DISCONNECTED}. If the client is being closed, {@link
+   * KeelsonClient#close} takes over the wait.
    *
    * @return whether the request has finished, successfully or not
    */
   public boolean awaitRelease(CompletionStage<?> request) {
     var finished = new CompletableFuture<Boolean>();
     var unused = request.whenComplete((result, failure) -> finished.complete(true));
+    var woken = finished.copy();
+    Runnable forget =
+        calls
+            .background()
+            .onClose(
+                () -> {
+                  woken.complete(true);
+                  return finished;
+                });
+    if (awaitBriefly(woken)) {
+      var unusedToo = finished.thenRun(forget);
+    } else {
+      forget.run();
+    }
+    return finished.isDone();
+  }
+
+  /** Starts the releases of a closing client, and waits as long as {@link #awaitRelease}. */
+  void releaseAll() {
+    boolean unused =
+        awaitBriefly(calls.background().releaseAll().handle((result, failure) -> true));
+  }
+
+  private boolean awaitBriefly(CompletableFuture<Boolean> finished) {
     if (finished.isDone() || calls.loop().isCurrent()) {
       return finished.isDone();
     }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -20,8 +20,10 @@ import java.util.function.Supplier;
  * <p>Nothing here depends on the client's executor, so blocked callbacks cannot delay it.
  */
 public final class Coordination {
-  private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  /** Set while a thread is in {@link #await}, where closing the client cancels its calls. */
+  private static final ThreadLocal<Boolean> WAITING = new ThreadLocal<>();
 
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
   private static final Duration REJECTED_PAUSE = Duration.ofSeconds(1);
 
   private final KeelsonClient client;
@@ -61,6 +63,7 @@ public final class Coordination {
    *
    * @param what describes the wait in messages
    * @return an empty optional if the deadline passes first
+   * @throws ClientClosedException if the client is closed, which also cancels the step's calls
    * @throws KeelsonException if the step fails for another reason
    * @throws InterruptedException if the thread is interrupted. The watches of the wait are closed,
    *     but the writes of the step are not undone
@@ -68,6 +71,8 @@ public final class Coordination {
   public <T> Optional<T> await(String what, Deadline deadline, Step<T> step)
       throws InterruptedException {
     var attempt = new Attempt(this, deadline);
+    boolean nested = isWaiting();
+    WAITING.set(true);
     try {
       for (boolean logged = false; ; ) {
         checkInterrupt(what);
@@ -81,6 +86,7 @@ public final class Coordination {
           logged = false;
         } catch (KeelsonException e) {
           checkInterrupt(what);
+          checkOpen();
           if (!Failures.isTemporary(e)) {
             throw e;
           }
@@ -92,11 +98,42 @@ public final class Coordination {
           if (deadline.isOver()) {
             return Optional.empty();
           }
-          LockSupport.parkNanos(RETRY_PAUSE_NANOS);
+          boolean unused = acquire(new Semaphore(0), Deadline.in(RETRY_PAUSE));
         }
       }
     } finally {
+      if (!nested) {
+        WAITING.remove();
+      }
       attempt.end();
+    }
+  }
+
+  static boolean isWaiting() {
+    return WAITING.get() != null;
+  }
+
+  /**
+   * Waits for a permit of a local semaphore, unless the client is closed. Use it for each wait
+   * between the threads of a recipe. Closing the client adds permits, so the semaphore must serve
+   * only waits of this client.
+   *
+   * @return {@code false} if the deadline passes first
+   * @throws ClientClosedException if the client is closed
+   * @throws InterruptedException if the thread is interrupted, in which case it has no permit
+   */
+  public boolean acquire(Semaphore permits, Deadline deadline) throws InterruptedException {
+    Runnable forget = calls.background().wakeOnClose(permits::release);
+    try {
+      checkOpen();
+      boolean acquired = permits.tryAcquire(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
+      if (acquired && calls.background().isClosing()) {
+        permits.release(); // for the next waiter, whose permit this may be
+      }
+      checkOpen();
+      return acquired;
+    } finally {
+      forget.run();
     }
   }
 

@@ -124,10 +124,10 @@ public final class KeelsonClient implements AutoCloseable {
   }
 
   /**
-   * Releases the locks, leaderships and kept keys of this client, and waits up to three seconds for
-   * that. Then cancels all calls and watches, closes the connections and stops the I/O thread.
-   * Other leases that the client was keeping alive expire after their TTL, unless you close them
-   * first.
+   * Ends all waits of recipes immediately. Releases the locks, leaderships and kept keys of this
+   * client, and waits up to three seconds for that. Then cancels all calls and watches, closes the
+   * connections and stops the I/O thread. Other leases that the client was keeping alive expire
+   * after their TTL, unless you close them first.
    *
    * <p>An interrupt does not end the wait for the releases, and the interrupt status remains set.
    * After a timeout, the client still closes, and unreleased keys expire with their leases.
@@ -135,7 +135,7 @@ public final class KeelsonClient implements AutoCloseable {
   @Override
   public void close() {
     if (owner) {
-      boolean unused = calls.connection().awaitRelease(calls.background().releaseAll());
+      calls.connection().releaseAll();
       streams.close();
       keepAlives.close();
       calls.close();

@@ -2,10 +2,13 @@ package dev.keelson.client;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.keelson.api.keys.EscapingLogger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A key that exists as long as this process keeps its lease alive. This class is thread-safe.
@@ -28,7 +31,12 @@ public final class LeasedKey implements AutoCloseable {
   /** Guards the fields below while the store is read or written. */
   private final ReentrantLock lock = new ReentrantLock();
 
+  /** The last value that the store has accepted. */
   private Bytes value;
+
+  /** A later value that the store has neither confirmed nor refused. */
+  private @Nullable Bytes unconfirmed;
+
   private long writtenRevision;
 
   /** Whether the key must be created on the current lease. */
@@ -56,7 +64,7 @@ public final class LeasedKey implements AutoCloseable {
         leased.released.thenRun(coordination.calls().background().onClose(leased::release));
     try {
       coordination.checkOpen();
-      leased.write(Txn.of());
+      leased.write(Txn.of(), value);
     } catch (KeelsonException e) {
       leased.close();
       coordination.checkOpen();
@@ -79,7 +87,8 @@ public final class LeasedKey implements AutoCloseable {
 
   /**
    * Sets the value of the key, which registers it again if another client has deleted or replaced
-   * it. If the lease is lost, the value is used for the next registration.
+   * it. If the lease is lost, the value is used for the next registration. A value that the store
+   * refuses, now or at that registration, is discarded, and the key keeps the last accepted value.
    *
    * <p>Waits for a concurrent update or registration first, even if the thread is interrupted.
    *
@@ -90,19 +99,46 @@ public final class LeasedKey implements AutoCloseable {
     requireNonNull(next, "value");
     lock.lock();
     try {
-      value = next;
-      if (!missing && !lease.hasEnded()) {
-        write(Txn.of());
+      if (missing || lease.hasEnded()) {
+        unconfirmed = next;
+      } else {
+        write(Txn.of(), next);
       }
+    } catch (IndefiniteException | UnavailableException | NotFoundException e) {
+      unconfirmed = next;
+      throw e;
     } finally {
       lock.unlock();
     }
   }
 
-  private void write(Txn condition) {
-    TxnResult result = client.kv().run(condition.then(Put.of(key, value).withLease(lease.id())));
+  /** Writes the latest value that the store accepts. */
+  private void rewrite(Txn condition) {
+    Bytes latest = unconfirmed;
+    try {
+      write(condition, latest == null ? value : latest);
+    } catch (DefiniteException e) {
+      if (latest == null || Failures.isTemporary(e) || e instanceof NotFoundException) {
+        throw e;
+      }
+      write(condition, value);
+      if (registered) {
+        EscapingLogger.of(LeasedKey.class)
+            .log(
+                Level.WARNING,
+                "failed to update {0}, keeping its previous value: {1}",
+                key,
+                e.getMessage());
+      }
+    }
+  }
+
+  private void write(Txn condition, Bytes next) {
+    TxnResult result = client.kv().run(condition.then(Put.of(key, next).withLease(lease.id())));
     registered = result.succeeded();
     if (registered) {
+      value = next;
+      unconfirmed = null;
       writtenRevision = result.revision();
       missing = false;
     }
@@ -133,7 +169,9 @@ public final class LeasedKey implements AutoCloseable {
     if (own.isPresent()) {
       boolean isOutdated = missing || own.get().modRevision() < writtenRevision; // by a restore
       if (isOutdated) {
-        write(Txn.when(key).leaseIs(lease.id()));
+        rewrite(Txn.when(key).leaseIs(lease.id()));
+      } else if (own.get().value().equals(unconfirmed)) {
+        value = own.get().value(); // only the response was lost
       }
       return true;
     }
@@ -141,7 +179,7 @@ public final class LeasedKey implements AutoCloseable {
       replaceLease();
     }
     if (missing && !closed.isDone()) {
-      write(Txn.when(key).isAbsent());
+      rewrite(Txn.when(key).isAbsent());
     }
     return true;
   }

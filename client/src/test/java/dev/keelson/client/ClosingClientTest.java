@@ -52,7 +52,7 @@ class ClosingClientTest {
     Background.start(new FutureTask<>(() -> client.leases().keepKey(KEY, KEY, TTL)));
     created.join();
 
-    assertWaitsForRemoval(startClosing());
+    assertWaitsForRemoval(Releases.start(client));
   }
 
   @Test
@@ -61,7 +61,7 @@ class ClosingClientTest {
     Background.start(client.leases().keepKey(KEY, KEY, TTL)::close);
     removed.join();
 
-    assertWaitsForRemoval(startClosing());
+    assertWaitsForRemoval(Releases.start(client));
   }
 
   @Test
@@ -71,7 +71,7 @@ class ClosingClientTest {
         new FutureTask<>(() -> client.coordination().claim(lease, KEY, KEY, Deadline.in(TTL))));
     created.join();
 
-    var releases = startClosing();
+    var releases = Releases.start(client);
     confirmCreation.complete(null);
 
     assertWaitsForRemoval(releases);
@@ -81,16 +81,11 @@ class ClosingClientTest {
   void closingClientCreatesNoKeptKey() {
     confirmCreation.complete(null);
     confirmRemoval.complete(null);
-    startClosing().join();
+    Releases.start(client).join();
 
     assertThatThrownBy(() -> client.leases().keepKey(KEY, KEY, TTL))
         .isInstanceOf(ClientClosedException.class);
     assertThat(created).isNotDone();
-  }
-
-  /** Returns what {@link KeelsonClient#close} waits for, without its time limit. */
-  private CompletableFuture<Void> startClosing() {
-    return client.coordination().calls().background().releaseAll();
   }
 
   private void assertWaitsForRemoval(CompletableFuture<Void> releases) {

@@ -7,6 +7,7 @@ import dev.keelson.client.Changes;
 import dev.keelson.client.ClientClosedException;
 import dev.keelson.client.Codec;
 import dev.keelson.client.CompactedException;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
@@ -31,8 +32,9 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +63,7 @@ public final class Cache<V> implements AutoCloseable {
   /** Guards the entries, the indexes and the revision, so that readers see whole revisions. */
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
 
-  private final Condition moved = lock.writeLock().newCondition();
+  private final Set<Semaphore> waiters = ConcurrentHashMap.newKeySet();
   private final NavigableMap<Bytes, Entry<V>> entries = new TreeMap<>();
   private long revision;
   private @Nullable RuntimeException failure;
@@ -167,20 +169,23 @@ public final class Cache<V> implements AutoCloseable {
    * Waits until the cache has reached the given revision, typically that of a write that the caller
    * has just made to the range. The cache may never reach a revision that did not modify the range.
    *
-   * @return {@code false} if the timeout expires or the cache is closed first
+   * @return {@code false} if the timeout expires or the cache or its client is closed first
    * @throws InterruptedException if the thread is interrupted while it waits, which does not affect
    *     the cache
    */
   public boolean awaitRevision(long wanted, Duration limit) throws InterruptedException {
-    long left = limit.toNanos();
-    lock.writeLock().lock();
+    var deadline = Deadline.in(limit);
+    var moved = new Semaphore(0);
+    waiters.add(moved);
     try {
-      while (revision < wanted && left > 0 && !closed) {
-        left = moved.awaitNanos(left);
+      while (read(() -> revision < wanted && !closed) && !deadline.isOver()) {
+        boolean unused = client.coordination().acquire(moved, deadline);
       }
-      return revision >= wanted;
+      return revision() >= wanted;
+    } catch (ClientClosedException e) {
+      return revision() >= wanted;
     } finally {
-      lock.writeLock().unlock();
+      waiters.remove(moved);
     }
   }
 
@@ -316,7 +321,7 @@ public final class Cache<V> implements AutoCloseable {
         }
       }
       revision = changes.revision();
-      moved.signalAll();
+      waiters.forEach(Semaphore::release);
     } finally {
       lock.writeLock().unlock();
     }
@@ -338,7 +343,7 @@ public final class Cache<V> implements AutoCloseable {
         }
       }
       revision = at;
-      moved.signalAll();
+      waiters.forEach(Semaphore::release);
     } finally {
       lock.writeLock().unlock();
     }
@@ -398,7 +403,7 @@ public final class Cache<V> implements AutoCloseable {
     try {
       closed = true;
       open = watcher;
-      moved.signalAll();
+      waiters.forEach(Semaphore::release);
     } finally {
       lock.writeLock().unlock();
     }

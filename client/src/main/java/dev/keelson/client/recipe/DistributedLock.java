@@ -1,11 +1,11 @@
 package dev.keelson.client.recipe;
 
 import dev.keelson.client.Bytes;
+import dev.keelson.client.Coordination;
 import dev.keelson.client.Deadline;
 import dev.keelson.client.KeelsonClient;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A fair distributed lock for long-running services. Create it once, and share it between threads.
@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class DistributedLock {
   private final Contender contender;
+  private final Coordination coordination;
   private final java.util.concurrent.Semaphore local = new java.util.concurrent.Semaphore(1, true);
 
   /** Creates a lock that is released 15 seconds after its owner has crashed. */
@@ -34,6 +35,7 @@ public final class DistributedLock {
   /** Creates a lock that is released {@code ttl} after its owner has crashed or lost contact. */
   public DistributedLock(KeelsonClient client, String name, Duration ttl) {
     this.contender = new Contender(client, QueuedSession.Kind.exclusive(Bytes.of(name)), ttl);
+    this.coordination = client.coordination();
   }
 
   /**
@@ -58,7 +60,7 @@ public final class DistributedLock {
   }
 
   private Optional<Ownership> acquire(Deadline deadline) throws InterruptedException {
-    if (!local.tryAcquire(deadline.left().toNanos(), TimeUnit.NANOSECONDS)) {
+    if (!coordination.acquire(local, deadline)) {
       return Optional.empty();
     }
     Optional<Ownership> owner = Optional.empty();
