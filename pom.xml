@@ -30,6 +30,7 @@
     <module>tools/bench</module>
     <module>tools/conformance</module>
     <module>client</module>
+    <module>integrations/client-shaded</module>
     <module>tools/bench-extra</module>
     <module>integrations/testkit</module>
     <module>examples</module>

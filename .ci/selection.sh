@@ -70,6 +70,6 @@ shards_of_changed_paths() {
   ! has_changed "$1" deploy/package deploy/package.sh cli/src/main/dist || echo packages
   ! has_changed "$1" Dockerfile 'docker-compose*' deploy/compose.sh integrations/faults integrations/testcontainers \
     deploy/compose-chaos deploy/chaos examples/fencing chaos-tests/src/main || echo containers
-  ! has_changed "$1" examples/outside integrations/spring-boot-starter || echo libraries
+  ! has_changed "$1" examples/outside integrations/client-shaded integrations/spring-boot-starter || echo libraries
   ! has_changed "$1" tools/native || printf '%s\n' native-{build,commands,members}
 }

@@ -30,6 +30,11 @@
       </dependency>
       <dependency>
         <groupId>dev.keelson</groupId>
+        <artifactId>keelson-client-shaded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.keelson</groupId>
         <artifactId>keelson-embedded</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -68,6 +68,7 @@ build_javadoc() {
   local module modules=() sources='' classes=''
   while read -r module; do
     grep -qE "^ {4,}<artifactId>keelson-${module##*/}<" integrations/bom/pom.xml || continue
+    [ -d "$module/src/main/java" ] || continue
     modules+=("$module")
   done < <(sed -n 's,.*<module>\(.*\)</module>,\1,p' pom.xml)
   maven -q test-compile dependency:build-classpath "$profile" -Dproduct -Dmdep.outputFile=target/docs.class-path \

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.keelson</groupId>
-      <artifactId>keelson-client</artifactId>
+      <artifactId>keelson-client-shaded</artifactId>
       <version>0.4.0-SNAPSHOT</version>
     </dependency>
   </dependencies>

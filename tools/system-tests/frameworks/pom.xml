@@ -12,6 +12,7 @@
     <module>spring-boot-3</module>
     <module>spring-boot-4</module>
     <module>quarkus</module>
+    <module>oldest-grpc</module>
   </modules>
 
   <dependencies>

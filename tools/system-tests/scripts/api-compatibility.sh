@@ -43,7 +43,7 @@ while read -r name; do
   done
   [ -n "$newest" ] || fail "the jar of keelson-$name is missing; run mvn package"
   libraries+=${libraries:+;}$newest
-done < <(sed -n 's,^    *<artifactId>keelson-\(.*\)<.*,\1,p' integrations/bom/pom.xml)
+done < <(sed -n '/-shaded/d; s,^    *<artifactId>keelson-\(.*\)<.*,\1,p' integrations/bom/pom.xml)
 
 quick_jvm=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
 

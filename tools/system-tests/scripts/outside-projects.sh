@@ -38,6 +38,8 @@ fail() {
 
 # shellcheck source=tools/build/machine.sh
 . "$root/tools/build/machine.sh"
+# shellcheck source=tools/system-tests/scripts/client-conflicts.sh
+. "$root/tools/system-tests/scripts/client-conflicts.sh"
 mvn=$(maven_program)
 work=$(mktemp -d)
 repository=$work/repository
@@ -190,7 +192,7 @@ install_libraries() {
   fi
   (cd "$source" && JAVA_HOME=$jdk25 \
     maven install -Dquick -Dproduct -am \
-      -pl :keelson-bom,:keelson-testkit,:keelson-testcontainers,:keelson-spring-boot-starter)
+      -pl :keelson-bom,:keelson-client-shaded,:keelson-testkit,:keelson-testcontainers,:keelson-spring-boot-starter)
 }
 
 run_cluster() {
@@ -234,13 +236,15 @@ try_older_java() {
   done
 }
 
-try_frameworks() {
+# The arguments are files that contain a class path.
+run_frameworks() {
   local libraries
   libraries=$(cat "$work/class-path")
-  maven "$class_path_goal" -Dmdep.outputFile=class-path &&
-    "$jdk25/bin/javac" -proc:none -d classes -cp "$libraries" src/*.java &&
-    "$jdk25/bin/java" --enable-native-access=ALL-UNNAMED -cp "classes:$libraries" com.example.Frameworks ./*/class-path
+  "$jdk25/bin/javac" -proc:none -d classes -cp "$libraries" src/*.java &&
+    "$jdk25/bin/java" --enable-native-access=ALL-UNNAMED -cp "classes:$libraries" com.example.Frameworks "$@"
 }
+
+try_frameworks() { maven "$class_path_goal" -Dmdep.outputFile=class-path && run_frameworks ./*/class-path; }
 
 # Runs the service of the Spring Boot guide, with a namespace of its own, and calls it.
 try_spring_guide() {
@@ -312,8 +316,12 @@ if $all || [ -n "$packaged" ]; then
   cp -R "$root/examples/outside/cluster" "$work/junit-5"
   sed -i "0,/<dependencies>/s,,&$junit5," "$work/junit-5/pom.xml"
   expect 'test kit, JUnit 5' '' "$jdk25" junit-5 maven test
-  expect 'client under Spring Boot and Quarkus, without keelson-bom' '3 class paths passed' "$jdk25" frameworks try_frameworks
+  expect 'client under Spring Boot and Quarkus, without keelson-bom' '4 class paths passed' "$jdk25" frameworks try_frameworks
+  expect 'clients beside other gRPC users, Maven' '12 class paths passed' "$jdk25" frameworks try_conflicts maven
+  expect 'clients beside jetcd, fat jar' '4 class paths passed' "$jdk25" frameworks try_conflicts fat
+  expect_gradle 'clients beside other gRPC users, Gradle' '12 class paths passed' "$jdk25" frameworks try_conflicts gradle
   expect 'Spring Boot 4 guide, test' '' "$jdk25" spring-boot maven test
+  expect 'Spring Boot 4 guide, shaded client' '' "$jdk25" spring-boot try_shaded_starter
   expect 'Spring Boot 4 rolling restart, gateway' '' "$jdk25" spring-discovery maven test -P gateway
 fi
 if $all; then

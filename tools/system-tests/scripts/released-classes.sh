@@ -103,7 +103,7 @@ compile() {
   git -C "$root" archive "$commit" | tar -x
   [ -z "$changed" ] || generate_protobuf_classes
   if [ "$part" = libraries ]; then
-    mapfile -t names < <(find . -path '*/bom/pom.xml' -exec sed -n 's,^    *<artifactId>keelson-\(.*\)<.*,\1,p' {} +)
+    mapfile -t names < <(find . -path '*/bom/pom.xml' -exec sed -n '/-shaded/d; s,^    *<artifactId>keelson-\(.*\)<.*,\1,p' {} +)
     # keelson-embedded needs the server's signatures, which javac reads without compiling the server.
     for name in "${program[@]}"; do
       source_path+=${source_path:+:}$(module "$name")/src/main/java

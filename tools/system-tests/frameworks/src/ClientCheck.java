@@ -33,10 +33,20 @@ public final class ClientCheck {
     Path ca = Path.of(arguments[2]);
     Path certificate = Path.of(arguments[3]);
     Path key = Path.of(arguments[4]);
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, failure) -> {
+          failure.printStackTrace();
+          Runtime.getRuntime().halt(1);
+        });
+    if (Boolean.getBoolean("conflict")) {
+      refusesConflict(plain);
+      return;
+    }
     Tls files = Tls.trusting(ca).showing(certificate, key);
     Tls managers = managers(ca, certificate, key);
 
     use("Netty", client(plain));
+    use("host name", client(plain.replace("127.0.0.1", "localhost")));
     use("sockets", client(plain).transport(() -> new SocketTransport(TIMEOUT)));
     use("TLS files", client(secure).tls(files));
     use("TLS managers", client(secure).tls(managers));
@@ -63,6 +73,17 @@ public final class ClientCheck {
       }
     }
     System.out.println("  " + name + " passed");
+  }
+
+  private static void refusesConflict(String endpoint) {
+    try (var client = client(endpoint).build()) {
+      throw new AssertionError("build() accepted libraries that cannot work");
+    } catch (IllegalStateException e) {
+      if (!e.getMessage().contains("keelson-client-shaded")) {
+        throw e;
+      }
+      System.out.println("  refused: " + e.getMessage());
+    }
   }
 
   private static void rejectsWrongName(String endpoint, Tls tls) {

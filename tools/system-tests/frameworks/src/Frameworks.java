@@ -7,6 +7,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs {@link ClientCheck} once for each argument, which is a file that contains a class path. */
 public final class Frameworks {
+  /** The cases of client-conflicts.sh in which the plain client cannot work. */
+  private static final String CONFLICTS =
+      "(maven|fat)/keelson-client-after.*|fat/keelson-client-before.*";
+
   private Frameworks() {}
 
   public static void main(String[] classPaths) throws Exception {
@@ -18,6 +22,7 @@ public final class Frameworks {
         Process check =
             new ProcessBuilder(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-Dconflict=" + classPath.matches(CONFLICTS),
                     "-cp",
                     "classes:" + Files.readString(Path.of(classPath)).strip(),
                     ClientCheck.class.getName(),

@@ -202,11 +202,13 @@ public final class ClientBuilder {
    *
    * @throws IllegalArgumentException if there is no endpoint, an endpoint is malformed, or the TLS
    *     configuration is missing, invalid or combined with a custom transport
+   * @throws IllegalStateException if the gRPC or protobuf libraries on the class path are unusable
    */
   public KeelsonClient build() {
     Executor callbacks = executor == null ? DefaultExecutor.create() : executor;
     Supplier<Transport> source = transport;
     if (source == null) {
+      LibraryCheck.run();
       Tls material = tls;
       source = () -> new NettyTransport(material);
     } else if (tls != null) {

@@ -174,6 +174,9 @@ final class Failures {
     String description = status.getDescription();
     String text = description == null ? status.getCode().name() : description;
     Throwable cause = status.getCause();
+    if (cause instanceof LinkageError) {
+      return LibraryCheck.conflict(); // gRPC says only "Panic! This is a bug!"
+    }
     return cause == null || cause.getMessage() == null ? text : text + ": " + cause.getMessage();
   }
 

@@ -1,12 +1,13 @@
 package dev.keelson.client;
 
+import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
-import io.grpc.StatusOr;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** gRPC's DNS resolver, with another address of the name in the first place. */
@@ -29,13 +30,16 @@ final class RotatedAddresses extends NameResolver.Factory {
     return dns == null ? null : new Resolver(dns);
   }
 
-  private NameResolver.ResolutionResult rotated(NameResolver.ResolutionResult result) {
-    if (!result.getAddressesOrError().hasValue()) {
-      return result;
+  @SuppressWarnings("deprecation") // The replacements are missing in gRPC 1.63.
+  NameResolver.ResolutionResult rotated(NameResolver.ResolutionResult result) {
+    List<EquivalentAddressGroup> addresses;
+    try {
+      addresses = new ArrayList<>(result.getAddresses());
+    } catch (IllegalStateException e) {
+      return result; // the name did not resolve
     }
-    var addresses = new ArrayList<>(result.getAddressesOrError().getValue());
     Collections.rotate(addresses, -first);
-    return result.toBuilder().setAddressesOrError(StatusOr.fromValue(addresses)).build();
+    return result.toBuilder().setAddresses(addresses).build();
   }
 
   private final class Resolver extends NameResolver {
