@@ -25,7 +25,7 @@ final class FirstClient {
 
       var events = new LinkedBlockingQueue<Change>();
       var spec = WatchSpec.prefix("/job/").fromRevision(job.modRevision() + 1);
-      try (var _ = client.watches().listen(spec, batch -> events.addAll(batch.changes()))) {
+      try (var watch = client.watches().listen(spec, batch -> events.addAll(batch.changes()))) {
         Change event;
         do {
           event = events.take();
