@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -34,6 +35,22 @@ final class ConfigDocuments {
 
   private ConfigDocuments() {}
 
+  /** Whether the value has several lines, and yet {@code AUTO} does not read it as a document. */
+  static boolean isSkipped(KeyValue stored, Format configured) {
+    return configured == Format.AUTO
+        && lines(text(stored)).count() > 1
+        && detect(text(stored)) == Format.KEY_VALUE;
+  }
+
+  private static String text(KeyValue stored) {
+    return stored.text().replaceFirst("^\\x{feff}", "");
+  }
+
+  /** Without empty lines and comments. */
+  private static Stream<String> lines(String text) {
+    return text.lines().map(String::strip).filter(line -> !line.matches("([#!].*)?"));
+  }
+
   /**
    * Returns the parts that apply to the active profiles. A later part takes precedence.
    *
@@ -41,7 +58,7 @@ final class ConfigDocuments {
    */
   static List<Map<String, Object>> parse(
       KeyValue stored, Format configured, Environment environment) {
-    String text = stored.text().replaceFirst("^\\x{feff}", "");
+    String text = text(stored);
     Format format =
         switch (configured) {
           case AUTO -> detect(text);
@@ -90,12 +107,7 @@ final class ConfigDocuments {
   }
 
   private static Format detect(String text) {
-    String first =
-        text.lines()
-            .map(String::strip)
-            .filter(line -> !line.matches("([#!].*)?"))
-            .findFirst()
-            .orElse("");
+    String first = lines(text).findFirst().orElse("");
     if (YAML_LINE.matcher(first).lookingAt()) {
       return Format.YAML;
     }

@@ -84,7 +84,10 @@ final class ConfigPreloader
             }
             application.addInitializers(
                 context -> LogFactory.getLog(ConfigPreloader.class).error(invalid.getMessage()));
-          });
+          },
+          skipped ->
+              application.addInitializers(
+                  context -> LogFactory.getLog(ConfigPreloader.class).warn(skipped)));
     } catch (AccessDeniedException e) {
       throw new KeelsonConfigurationException(
           "Failed to import " + config.locations() + ": " + e.getMessage(),

@@ -88,7 +88,8 @@ final class ConfigWatcher implements SmartLifecycle {
           publish(
               config.read(
                   client,
-                  invalid -> LOG.error(invalid.getMessage() + " Its properties are not updated.")));
+                  invalid -> LOG.error(invalid.getMessage() + " Its properties are not updated."),
+                  LOG::warn));
           failing.set(false);
           return watch && isCurrent() ? Optional.empty() : Optional.of(true);
         };

@@ -1,5 +1,6 @@
 package dev.keelson.spring.boot;
 
+import dev.keelson.api.keys.DisplayText;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
@@ -130,8 +131,12 @@ final class ImportedConfig {
    * Reads all imports at one revision, and returns the names of the properties that changed.
    *
    * @param onInvalid is told of each invalid document, whose previous properties remain
+   * @param onSkipped gets a warning for each new value that may be an unrecognized document
    */
-  Set<String> read(KeelsonClient client, Consumer<KeelsonConfigurationException> onInvalid) {
+  Set<String> read(
+      KeelsonClient client,
+      Consumer<KeelsonConfigurationException> onInvalid,
+      Consumer<String> onSkipped) {
     var reads = new LinkedHashMap<KeyRange, Get>();
     ranges().forEach(range -> reads.put(range, Get.range(range)));
     TxnResult result =
@@ -141,7 +146,7 @@ final class ImportedConfig {
         range -> result.of(Objects.requireNonNull(reads.get(range))).keyValues();
     var changed = new TreeSet<String>();
     for (Source before : sources()) {
-      Source after = next(before, result.revision(), found, onInvalid);
+      Source after = next(before, result.revision(), found, onInvalid, onSkipped);
       var was = before.properties();
       var now = after.properties();
       Stream.concat(was.stream(), now.stream())
@@ -156,7 +161,8 @@ final class ImportedConfig {
       Source before,
       long revision,
       Function<KeyRange, List<KeyValue>> found,
-      Consumer<KeelsonConfigurationException> onInvalid) {
+      Consumer<KeelsonConfigurationException> onInvalid,
+      Consumer<String> onSkipped) {
     var properties = new LinkedHashMap<String, Object>();
     var stored = new ArrayList<KeyValue>();
     files(before.location).map(KeyRange::single).map(found).forEach(stored::addAll);
@@ -176,13 +182,22 @@ final class ImportedConfig {
     }
     var documents = new LinkedHashMap<Bytes, List<Map<String, Object>>>();
     for (KeyValue document : stored) {
+      var parts = before.documents.getOrDefault(document.key(), List.of());
       try {
-        documents.put(
-            document.key(), ConfigDocuments.parse(document, settings.getFormat(), environment));
+        if (!ConfigDocuments.isSkipped(document, settings.getFormat())) {
+          parts = ConfigDocuments.parse(document, settings.getFormat(), environment);
+        } else if (document.modRevision() > before.revision) {
+          onSkipped.accept(
+              "The key "
+                  + DisplayText.line(document.key().toString())
+                  + " is not read as a document, because its first line does not start with"
+                  + " 'name: ', 'name=' or '---'. Check that line for invisible characters, or set"
+                  + " keelson.config.format.");
+        }
       } catch (KeelsonConfigurationException e) {
         onInvalid.accept(e);
-        documents.put(document.key(), before.documents.getOrDefault(document.key(), List.of()));
       }
+      documents.put(document.key(), parts);
     }
     return new Source(before.location, revision, hasKeys, properties, documents);
   }

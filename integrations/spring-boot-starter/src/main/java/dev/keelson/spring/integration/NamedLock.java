@@ -93,7 +93,9 @@ class NamedLock implements Lock {
     Entry entry = registry.join(name);
     boolean acquired = false;
     try {
-      if (entry.local.tryLock(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
+      var limit = Deadline.in(Duration.ofNanos(deadline - System.nanoTime()));
+      if (registry.client.coordination().acquire(entry.turn, limit)
+          && entry.local.tryLock()
           && (!timed || outlastsHolder(deadline))) {
         Duration left = Duration.ofNanos(deadline - System.nanoTime());
         entry.owner = new DistributedLock(registry.client, name, ttl).tryAcquire(left).orElse(null);

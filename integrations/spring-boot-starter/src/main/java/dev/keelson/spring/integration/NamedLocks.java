@@ -6,6 +6,7 @@ import dev.keelson.client.recipe.Ownership;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -29,7 +30,10 @@ public abstract class NamedLocks implements AutoCloseable {
 
   /** Exists only while a thread holds or waits for the lock. */
   static final class Entry {
-    final ReentrantLock local = new ReentrantLock(true);
+    /** Threads queue here, because closing the client cannot end a wait for {@code local}. */
+    final Semaphore turn = new Semaphore(1, true);
+
+    final ReentrantLock local = new ReentrantLock();
 
     /** Guarded by {@code local}. */
     @Nullable Ownership owner;
@@ -116,8 +120,9 @@ public abstract class NamedLocks implements AutoCloseable {
 
   /** Gives up all holds of this thread, and its use of the entry. */
   void leave(String name, Entry entry) {
+    boolean hasTurn = entry.local.isHeldByCurrentThread();
     try {
-      if (entry.local.isHeldByCurrentThread() && entry.owner != null) {
+      if (hasTurn && entry.owner != null) {
         Ownership owner = entry.owner;
         entry.owner = null;
         owner.close();
@@ -125,6 +130,9 @@ public abstract class NamedLocks implements AutoCloseable {
     } finally {
       while (entry.local.isHeldByCurrentThread()) {
         entry.local.unlock();
+      }
+      if (hasTurn) {
+        entry.turn.release();
       }
       forget(name, entry);
     }

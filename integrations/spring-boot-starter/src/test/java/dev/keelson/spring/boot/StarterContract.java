@@ -31,6 +31,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -39,6 +40,8 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
@@ -200,6 +203,27 @@ only-dev: 1
   }
 
   @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void skippedDocumentIsLoggedOnceAndLeavesThePreviousProperties(CapturedOutput output) {
+    String skipped = "port:" + Character.toString(0xa0) + "2\npassword: hunter2";
+    put("first/data", skipped, "second/data", "port: 1", "plain/data", "one line\n");
+    try (var context = start(Minimal.class, "keelson:first/,keelson:second/,keelson:plain/")) {
+      var environment = context.getEnvironment();
+      assertThat(output).contains("first/data is not read as a document");
+
+      put("second/data", skipped);
+      put("plain/marker", "set");
+      await().until(() -> environment.containsProperty("marker"));
+
+      assertThat(environment.getProperty("port")).isEqualTo("1");
+      assertThat(output)
+          .containsOnlyOnce("first/data is not read")
+          .containsOnlyOnce("second/data is not read")
+          .doesNotContain("plain/data is not read", "hunter2");
+    }
+  }
+
+  @Test
   void explicitFormatReadsFilesAndRefusesAnInvalidDocument() {
     put(
         "shop.yml",
@@ -240,7 +264,9 @@ only-dev: 1
         assertThat(context.getEnvironment().getProperty("port"))
             .isEqualTo(format.equals("auto") ? "1" : "2");
         put("shop," + format + "/data", "hosts: [a]");
-        assertThat(new ImportedConfig(context.getEnvironment()).read(store, invalid -> {}))
+        assertThat(
+                new ImportedConfig(context.getEnvironment())
+                    .read(store, invalid -> {}, skipped -> {}))
             .contains("hosts[0]");
       }
     }
