@@ -118,7 +118,7 @@ public final class Coordination {
    * between the threads of a recipe. Closing the client adds permits, so the semaphore must serve
    * only waits of this client.
    *
-   * @return {@code false} if the deadline passes first
+   * @return {@code false} on a timeout
    * @throws ClientClosedException if the client is closed
    * @throws InterruptedException if the thread is interrupted, in which case it has no permit
    */

@@ -170,7 +170,7 @@ public final class LeasedKey implements AutoCloseable {
       boolean isOutdated = missing || own.get().modRevision() < writtenRevision; // by a restore
       if (isOutdated) {
         rewrite(Txn.when(key).leaseIs(lease.id()));
-      } else if (own.get().value().equals(unconfirmed)) {
+      } else if (unconfirmed != null && unconfirmed.equals(own.get().value())) {
         value = own.get().value(); // only the response was lost
       }
       return true;
