@@ -142,7 +142,8 @@ public final class AcknowledgedQueue<T> {
    * is no timeout.
    *
    * @throws InterruptedException if the thread is interrupted. An element that was being claimed
-   *     returns to the queue, and the claim may count as a delivery
+   *     returns to the queue, and the claim does not count as a delivery. The call waits up to
+   *     three seconds for that withdrawal, which then continues in the background
    */
   public Delivery<T> take() throws InterruptedException {
     return take(Deadline.never()).orElseThrow();
@@ -152,7 +153,8 @@ public final class AcknowledgedQueue<T> {
    * As {@link #take()}, but returns an empty optional if the timeout expires first.
    *
    * @throws InterruptedException if the thread is interrupted. An element that was being claimed
-   *     returns to the queue, and the claim may count as a delivery
+   *     returns to the queue, and the claim does not count as a delivery. The call waits up to
+   *     three seconds for that withdrawal, which then continues in the background
    */
   public Optional<Delivery<T>> take(Duration limit) throws InterruptedException {
     return take(Deadline.in(limit));

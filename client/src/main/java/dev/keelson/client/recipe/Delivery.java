@@ -30,8 +30,9 @@ public final class Delivery<T> implements AutoCloseable {
   }
 
   /**
-   * Returns 1 for the first delivery of the element, and 1 more for each earlier one. A claim whose
-   * response was lost also counts. An undo or an import can reset the count.
+   * Returns 1 for the first delivery of the element, and 1 more for each earlier one. A claim that
+   * {@code take} did not return counts only if its client could not withdraw it. An undo or an
+   * import can reset the count.
    */
   public int deliveryCount() {
     return settlement.deliveries();

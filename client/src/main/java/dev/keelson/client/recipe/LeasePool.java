@@ -37,8 +37,12 @@ final class LeasePool {
   final class Loan implements AutoCloseable {
     private @Nullable KeptLease lease;
 
-    private Loan(@Nullable KeptLease lease) {
-      this.lease = lease;
+    /** Call this before a scan, which may find that the lease is in use. */
+    void borrow() {
+      if (lease == null) {
+        Idle last = idle.pollFirst();
+        lease = last == null ? null : last.lease;
+      }
     }
 
     KeptLease lease(Attempt attempt) {
@@ -63,22 +67,26 @@ final class LeasePool {
       }
     }
 
-    /** Leaves the lease to a delivery. */
+    /** Leaves the lease to a delivery or a withdrawal. */
     void detach() {
       lease = null;
     }
 
-    @Override
-    public void close() {
+    void giveBack() {
       if (lease != null) {
         add(lease);
+        lease = null;
       }
+    }
+
+    @Override
+    public void close() {
+      giveBack();
     }
   }
 
-  Loan borrow() {
-    Idle last = idle.pollFirst();
-    return new Loan(last == null ? null : last.lease);
+  Loan newLoan() {
+    return new Loan();
   }
 
   void add(KeptLease lease) {

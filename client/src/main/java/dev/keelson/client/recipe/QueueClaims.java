@@ -3,7 +3,9 @@ package dev.keelson.client.recipe;
 import dev.keelson.client.Attempt;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Claim;
+import dev.keelson.client.ClientClosedException;
 import dev.keelson.client.Deadline;
+import dev.keelson.client.Delete;
 import dev.keelson.client.Get;
 import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.InvalidRequestException;
@@ -18,11 +20,16 @@ import dev.keelson.client.Put;
 import dev.keelson.client.QuotaExceededException;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
+import dev.keelson.client.recipe.QueueThreads.Taker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Claims the first free element of a queue. Thread-safe. */
@@ -30,12 +37,14 @@ final class QueueClaims {
   final KeelsonClient client;
   final QueueKeys keys;
   final LeasePool leases;
+  final DelayLeases delays;
   final QueueScanner scanner;
   final KeyPermission readingElements;
   final KeyPermission readingReserved;
   final AtomicLong lastPrepared = new AtomicLong();
   private final KeyPermission reserving;
   private final Contention contention = new Contention();
+  private final QueueThreads threads = new QueueThreads();
 
   /** An element with its value, as the claim has left it. */
   record Held(Claim claim, KeyValue element) {
@@ -49,6 +58,7 @@ final class QueueClaims {
     this.client = client;
     this.keys = keys;
     this.leases = new LeasePool(client, ttl);
+    this.delays = new DelayLeases(client.leases());
     this.readingElements = KeyPermission.read(client, KeyRange.prefix(keys.elements()));
     this.readingReserved = KeyPermission.read(client, KeyRange.prefix(keys.reserved()));
     this.reserving = KeyPermission.readWrite(client, KeyRange.prefix(keys.reserved()));
@@ -57,14 +67,20 @@ final class QueueClaims {
 
   /** Returns empty if the deadline passes first. */
   Optional<Held> take(Deadline deadline) throws InterruptedException {
-    try (var loan = leases.borrow()) {
+    try (var loan = leases.newLoan();
+        var taker = threads.enter()) {
+      boolean isPoll = deadline.isOver();
       return client
           .coordination()
-          .await("queue " + keys.elements(), deadline, attempt -> next(attempt, loan, deadline));
+          .await(
+              "queue " + keys.elements(),
+              deadline,
+              attempt -> next(attempt, taker, loan, deadline, isPoll));
     }
   }
 
-  private Optional<Held> next(Attempt attempt, LeasePool.Loan loan, Deadline deadline)
+  private Optional<Held> next(
+      Attempt attempt, Taker taker, LeasePool.Loan loan, Deadline deadline, boolean isPoll)
       throws InterruptedException {
     attempt.retryOnChange(KeyRange.prefix(keys.elements()));
     attempt.retryOnDelete(KeyRange.prefix(keys.claims()));
@@ -72,17 +88,38 @@ final class QueueClaims {
     // Even without a timeout, a lost race does not mean that the queue is empty.
     var lastTry = Deadline.in(deadline.left().plusSeconds(1));
     while (true) {
+      loan.borrow();
       int wanted = contention.candidates();
-      var free = scanner.firstFree(attempt, wanted, loan::discardIfUsed);
-      if (free.isEmpty()) {
-        return Optional.empty();
+      int count = wanted + taker.beginRead(attempt);
+      var free = scanner.firstFree(attempt, count, isPoll, loan::discardIfUsed);
+      int remaining = taker.remaining(free, wanted).size();
+      if (remaining == 0 && free.size() < count) {
+        if (deadline.isOver() || taker.tryToWatch()) {
+          return Optional.empty();
+        }
+        loan.giveBack();
+        boolean watches = taker.awaitTurnToWatch(client.coordination(), deadline);
+        if (watches && !deadline.isOver()) {
+          attempt.retryNow();
+          return Optional.empty();
+        }
+        continue;
       }
-      if (!paused && free.size() < wanted && pause(deadline)) {
+      if (!paused && remaining < wanted && pause(deadline)) {
         paused = true;
         continue;
       }
+      var candidates = taker.beginClaim(free, wanted);
+      if (candidates.isEmpty()) {
+        continue;
+      }
       long start = System.nanoTime();
-      Optional<Held> held = claim(attempt, loan, free);
+      Optional<Held> held = Optional.empty();
+      try {
+        held = claim(attempt, loan, candidates);
+      } finally {
+        taker.endClaim(held.isPresent());
+      }
       contention.recordRequest(start, System.nanoTime());
       if (held.isPresent() || lastTry.isOver()) {
         return held;
@@ -95,21 +132,108 @@ final class QueueClaims {
   private boolean pause(Deadline deadline) throws InterruptedException {
     long wanted = contention.randomPauseNanos(System.nanoTime(), ThreadLocalRandom.current());
     long nanos = Math.min(wanted, deadline.left().toNanos());
-    TimeUnit.NANOSECONDS.sleep(nanos);
+    var end = Deadline.in(Duration.ofNanos(nanos));
+    boolean unused = client.coordination().acquire(new Semaphore(0), end);
     return nanos > 0;
   }
 
-  private Optional<Held> claim(Attempt attempt, LeasePool.Loan loan, List<KeyValue> free) {
+  /** An interrupt must not cancel the request, which could then arrive after its withdrawal. */
+  private Optional<Held> claim(Attempt attempt, LeasePool.Loan loan, List<KeyValue> free)
+      throws InterruptedException {
+    KeptLease lease = loan.lease(attempt);
+    Kv kv = attempt.client().kv();
+    var request =
+        CompletableFuture.supplyAsync(
+            () -> claimOrReserve(kv, lease, free), task -> inBackground("claim an element", task));
     try {
-      var held = claimOrReserve(attempt.client().kv(), loan.lease(attempt), free);
+      Optional<Held> held = await(request);
       held.ifPresent(unused -> loan.detach());
       return held;
+    } catch (InterruptedException | ClientClosedException e) {
+      loan.detach();
+      var withdrawn = request.handle((held, failure) -> lease).thenCompose(this::withdraw);
+      boolean unused = client.connection().awaitRelease(withdrawn);
+      throw e;
     } catch (NotFoundException e) {
       loan.discard();
       return Optional.empty();
     } catch (IndefiniteException e) {
-      loan.discard();
+      loan.detach();
+      var unused = withdraw(lease);
       throw e;
+    }
+  }
+
+  private void inBackground(String what, Runnable task) {
+    var unused = client.coordination().retryInBackground(what, task);
+  }
+
+  private <T> T await(CompletableFuture<T> request) throws InterruptedException {
+    var finished = new Semaphore(0);
+    var unused = request.whenComplete((result, failure) -> finished.release());
+    boolean unusedToo = client.coordination().acquire(finished, Deadline.never());
+    if (Thread.interrupted()) {
+      throw new InterruptedException("interrupted while claiming an element");
+    }
+    try {
+      return request.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof RuntimeException failure ? failure : new CompletionException(e);
+    }
+  }
+
+  /**
+   * Returns an element that this lease may hold without counting a delivery, and closes the lease.
+   * If the store refuses or the lease ends first, the element returns with its claim counted.
+   */
+  private CompletableFuture<Void> withdraw(KeptLease lease) {
+    Runnable uncount =
+        () -> {
+          if (lease.isAlive()) {
+            uncountClaims(lease.id());
+            scanner.reset();
+          }
+        };
+    return client
+        .coordination()
+        .retryInBackground("withdraw the claim of an element", uncount)
+        .handle((done, failure) -> lease)
+        .thenCompose(own -> client.coordination().retryInBackground("close a lease", own::close));
+  }
+
+  private void uncountClaims(long lease) {
+    Kv kv = client.kv();
+    for (KeyValue claim : kv.run(Get.range(KeyRange.prefix(keys.claims()))).keyValues()) {
+      if (claim.lease() == lease) {
+        uncount(
+            keys.elements().plus(claim.key().from(keys.claims().size())),
+            Txn.when(claim.key()).isStill(claim).then(Delete.key(claim.key())));
+      }
+    }
+    List<KeyValue> reserved =
+        reserving.ifGranted(() -> kv.run(QueueKeys.keysOf(keys.reserved())).keyValues(), List::of);
+    for (KeyValue element : reserved) {
+      if (keys.leaseTag(ElementId.of(keys.reserved(), element).tag()) == lease) {
+        uncount(element.key(), Txn.of());
+      }
+    }
+  }
+
+  /** The version of a key cannot decrease, so the element gets a new key at the same position. */
+  private void uncount(Bytes key, Txn release) {
+    Optional<KeyValue> found = client.kv().get(key);
+    if (found.isPresent()) {
+      KeyValue stored = found.get();
+      var id = ElementId.of(keys.elements(), stored);
+      Bytes next =
+          id.withDeliveries(Math.max(0, id.deliveries() - 1))
+              .withTag(UUID.randomUUID().getLeastSignificantBits())
+              .under(keys.elements());
+      Put renamed = Put.of(next, stored.value()).withLease(stored.lease());
+      var unused = client.kv().run(release.and(key).isStill(stored).then(Delete.key(key), renamed));
     }
   }
 

@@ -4,7 +4,6 @@ import dev.keelson.client.Attempt;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Deadline;
 import dev.keelson.client.Get;
-import dev.keelson.client.GetResult;
 import dev.keelson.client.KeyPermission;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
@@ -25,14 +24,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the first unclaimed elements of a queue. A scan from the head passes every deleted and
- * delayed element and counts the backlog, so most calls only read on within the last scan's result.
- * Thread-safe.
+ * delayed element and counts the backlog, so most calls only read on within the last scan's result,
+ * or start after the delayed elements. Thread-safe.
  */
 final class QueueScanner {
   /** Limits how late an element is noticed that has returned to the head of a busy queue. */
   private static final Duration SCAN_INTERVAL = Duration.ofSeconds(1);
 
   private static final int SCANNED_ELEMENTS = 512;
+
+  /** Fewer claimed elements at the head are cheap enough to read in every scan. */
+  private static final int MIN_SKIPPED = 64;
 
   private final QueueKeys keys;
   private final KeyPermission reserving;
@@ -44,6 +46,16 @@ final class QueueScanner {
 
   private record Window(Bytes first, Bytes end, Deadline expiry) {}
 
+  private final AtomicReference<@Nullable Start> start = new AtomicReference<>();
+
+  /**
+   * The ordered elements before this key were claimed or delayed at the last scan from the head.
+   */
+  private record Start(Bytes key, Deadline expiry) {}
+
+  /** The number of claims at the last scan from the head, which saves the next one a request. */
+  private volatile long lastClaimed;
+
   QueueScanner(QueueKeys keys, KeyPermission reserving) {
     this.keys = keys;
     this.reserving = reserving;
@@ -52,21 +64,31 @@ final class QueueScanner {
   /** Makes the next call start at the head. */
   void reset() {
     window.set(null);
+    start.set(null);
   }
 
   /**
    * Returns up to {@code count} elements in order, without their values.
    *
+   * @param isPoll whether the caller will not wait, so that it must not miss a returned element
    * @param leasesInUse receives the leases of claims and reservations that were seen
    */
-  List<KeyValue> firstFree(Attempt attempt, int count, LongConsumer leasesInUse) {
+  List<KeyValue> firstFree(Attempt attempt, int count, boolean isPoll, LongConsumer leasesInUse) {
     Window known = window.get();
     List<KeyValue> free =
         known == null || known.expiry.isOver()
             ? List.of()
             : readOn(attempt.client().kv(), known, count, 2L * count);
-    return (free.isEmpty() ? scan(attempt, count, leasesInUse) : free)
-        .stream().limit(count).toList();
+    if (free.isEmpty()) {
+      Start from = start.get();
+      if (isPoll || from == null || from.expiry.isOver()) {
+        free = scan(attempt, count, null, leasesInUse);
+      } else {
+        attempt.retryAfter(from.expiry.left()); // the wake-up may have been for a skipped element
+        free = scan(attempt, count, from, leasesInUse);
+      }
+    }
+    return free.stream().limit(count).toList();
   }
 
   private List<KeyValue> readOn(Kv kv, Window known, int count, long limit) {
@@ -74,7 +96,7 @@ final class QueueScanner {
         Get.range(KeyRange.between(keys.claimOf(known.first), keys.claimOf(known.end))).keysOnly();
     Get elements = Get.range(KeyRange.between(known.first, known.end)).keysOnly().limit(limit);
     TxnResult found = kv.run(Txn.of(claims, elements));
-    var free = unclaimed(found.of(elements).keyValues(), found.of(claims));
+    var free = unclaimed(found.of(elements).keyValues(), found.of(claims).keyValues());
     if (free.size() < count && found.of(elements).more()) {
       return readOn(kv, known, count, found.of(claims).count() + 2L * count);
     }
@@ -87,52 +109,69 @@ final class QueueScanner {
   /**
    * A reserved element has left {@code elements/}, so a consumer that ignores it cannot claim it.
    */
-  private List<KeyValue> scan(Attempt attempt, int count, LongConsumer leasesInUse) {
+  private List<KeyValue> scan(
+      Attempt attempt, int count, @Nullable Start from, LongConsumer leasesInUse) {
     return reserving.ifGranted(
         () -> {
-          var free = scan(attempt, count, leasesInUse, true);
+          var free = scan(attempt, count, from, leasesInUse, true);
           attempt.retryOnChange(KeyRange.prefix(keys.reserved()));
           return free;
         },
         () -> {
           attempt.retryAfter(reserving.remainingPause());
-          return scan(attempt, count, leasesInUse, false);
+          return scan(attempt, count, from, leasesInUse, false);
         });
   }
 
   private List<KeyValue> scan(
-      Attempt attempt, int count, LongConsumer leasesInUse, boolean withReserved) {
+      Attempt attempt,
+      int count,
+      @Nullable Start from,
+      LongConsumer leasesInUse,
+      boolean withReserved) {
     Kv kv = attempt.client().kv();
-    Get claims = Get.range(KeyRange.prefix(keys.claims())); // keysOnly() may omit the leases
-    Get reserved = QueueKeys.keysOf(keys.reserved());
     Bytes mark = keys.elements().plus(ElementId.MARK);
-    for (long claimed = count; ; ) {
+    Bytes first = from == null ? mark : from.key;
+    // keysOnly() may omit the leases
+    Get randomClaims = Get.range(KeyRange.between(keys.claims(), keys.claimOf(mark)));
+    Get orderedClaims =
+        Get.range(new KeyRange(keys.claimOf(first), KeyRange.prefix(keys.claims()).end()));
+    Get reserved = QueueKeys.keysOf(keys.reserved());
+    for (long claimed = count + (from == null ? lastClaimed : 0); ; ) {
       Get random =
           Get.range(KeyRange.between(keys.elements(), mark))
               .keysOnly()
               .ascendingBy(Get.Order.CREATE_REVISION)
               .limit(claimed + count);
       Get ordered =
-          Get.range(new KeyRange(mark, KeyRange.prefix(keys.elements()).end()))
+          Get.range(new KeyRange(first, KeyRange.prefix(keys.elements()).end()))
               .keysOnly()
               .limit(claimed + SCANNED_ELEMENTS);
-      Txn reads = Txn.of(claims, random, ordered);
+      Txn reads = Txn.of(randomClaims, orderedClaims, random, ordered);
       TxnResult found = kv.run(withReserved ? reads.then(reserved) : reads);
-      found.of(claims).keyValues().forEach(claim -> leasesInUse.accept(claim.lease()));
+      var claims = new ArrayList<>(found.of(randomClaims).keyValues());
+      claims.addAll(found.of(orderedClaims).keyValues());
+      claims.forEach(claim -> leasesInUse.accept(claim.lease()));
       boolean returned =
           withReserved && returnAbandoned(attempt, found.of(reserved).keyValues(), leasesInUse);
-      var others = unclaimed(found.of(random).keyValues(), found.of(claims));
-      var free = unclaimed(found.of(ordered).keyValues(), found.of(claims));
+      var others = unclaimed(found.of(random).keyValues(), claims);
+      var free = unclaimed(found.of(ordered).keyValues(), claims);
       if (returned
           || (found.of(random).more() && others.size() < count)
           || (found.of(ordered).more() && free.size() < count)) {
-        claimed = found.of(claims).count() + count;
+        claimed = (long) claims.size() + count;
         continue;
+      }
+      Deadline expiry = from == null ? Deadline.in(SCAN_INTERVAL) : from.expiry;
+      if (from == null) {
+        lastClaimed = claims.size();
+        var all = found.of(ordered).keyValues();
+        int skipped = free.isEmpty() ? all.size() : all.indexOf(free.get(0));
+        start.set(skipped < MIN_SKIPPED ? null : new Start(all.get(skipped - 1).key(), expiry));
       }
       window.set(
           others.isEmpty() && free.size() > count
-              ? new Window(
-                  free.get(0).key(), free.get(free.size() - 1).key(), Deadline.in(SCAN_INTERVAL))
+              ? new Window(free.get(0).key(), free.get(free.size() - 1).key(), expiry)
               : null);
       return merge(free, others);
     }
@@ -155,8 +194,8 @@ final class QueueScanner {
     return all;
   }
 
-  private List<KeyValue> unclaimed(List<KeyValue> elements, GetResult claims) {
-    Set<Bytes> claimed = claims.keyValues().stream().map(KeyValue::key).collect(Collectors.toSet());
+  private List<KeyValue> unclaimed(List<KeyValue> elements, List<KeyValue> claims) {
+    Set<Bytes> claimed = claims.stream().map(KeyValue::key).collect(Collectors.toSet());
     return elements.stream()
         .filter(element -> !claimed.contains(keys.claimOf(element.key())))
         .toList();

@@ -41,19 +41,22 @@ record Settlement(QueueClaims queue, QueueClaims.Held held) {
 
   /** The delay is the TTL of a lease that nobody renews, so it needs no clock of a client. */
   void retryAfter(Duration delay) {
-    long timer = delay.isZero() ? 0 : queue.client.leases().grant(delay).id();
     Bytes claim = held.claim().key();
     if (held.isReserved()) {
+      // The lease is not shared, because it makes the key unique.
+      long timer = delay.isZero() ? 0 : queue.client.leases().grant(delay).id();
       Bytes next =
           timer == 0
               ? id().withTag(UUID.randomUUID().getLeastSignificantBits())
                   .under(queue.keys.elements())
               : id().withTag(queue.keys.leaseTag(timer)).under(queue.keys.reserved());
       end(QueueKeys.move(Txn.of(), held.element(), next));
+    } else if (delay.isZero()) {
+      end(Txn.of(Delete.key(claim)));
     } else {
-      end(Txn.of(timer == 0 ? Delete.key(claim) : Put.keepingValue(claim, timer)));
+      queue.delays.use(delay, timer -> end(Txn.of(Put.keepingValue(claim, timer))));
     }
-    if (timer == 0) {
+    if (delay.isZero()) {
       queue.scanner.reset();
     }
   }

@@ -1,22 +1,34 @@
 package dev.keelson.client.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.keelson.client.Background;
+import dev.keelson.client.Bytes;
+import dev.keelson.client.ClientBuilder;
+import dev.keelson.client.ClientClosedException;
 import dev.keelson.client.Codec;
 import dev.keelson.client.Contract;
+import dev.keelson.client.Coordination;
+import dev.keelson.client.CuttingProxy;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.Delete;
 import dev.keelson.client.Get;
+import dev.keelson.client.KeyValue;
 import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
 import dev.keelson.testing.Seeds;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,8 +39,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("safety")
 abstract class QueueContract extends Contract {
   static final Duration LONG = Duration.ofMinutes(2);
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  private final QueueProbe probe = new QueueProbe();
 
   abstract boolean hasQuotas();
+
+  @Override
+  protected ClientBuilder builder() {
+    return super.builder().observer(probe);
+  }
 
   static LongStream seeds() {
     return Seeds.of(QueueContract.class, 2);
@@ -37,7 +57,7 @@ abstract class QueueContract extends Contract {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void queueAgreesWithItsModel(long seed) throws Exception {
-    new QueueModel(root(), seed).run(hasQuotas());
+    new QueueModel(root(), seed).interruptingWith(probe).run(hasQuotas());
   }
 
   @Test
@@ -138,6 +158,129 @@ abstract class QueueContract extends Contract {
     assertThat(old.get()).isTrue();
     assertThat(delivered)
         .containsExactlyInAnyOrderElementsOf(LongStream.range(1, 60).boxed().toList());
+  }
+
+  @Test
+  void claimWhoseResponseWasLostIsNoDelivery() throws Exception {
+    new AcknowledgedQueue<>(root(), "lost", Codec.LONG).add(1L);
+    try (var proxy = new CuttingProxy(store().endpoints().get(0));
+        var cut = builder().endpoints(proxy.endpoint()).build()) {
+      var queue = new AcknowledgedQueue<>(cut, "lost", Codec.LONG, HOUR);
+      var consumer =
+          new FutureTask<>(
+              () -> {
+                probe.beforeClaimOfThisThread(() -> proxy.loseAnswers(true));
+                return queue.take().deliveryCount();
+              });
+      Background.start(consumer);
+      await().atMost(LONG).until(() -> root().kv().run(Get.prefix("lost/claims/")).count() > 0);
+      proxy.cut();
+      proxy.loseAnswers(false);
+
+      assertThat(consumer.get()).isOne();
+    }
+  }
+
+  @Test
+  void threadsOfOneObjectLoseNoRaceAndEndWithTheClient() throws Exception {
+    var producer = new AcknowledgedQueue<>(root(), "shared", Codec.LONG);
+    var done = new LinkedBlockingQueue<Long>();
+    var consumers = new ArrayList<FutureTask<?>>();
+    try (var own = builder().endpoints(store().endpoints()).callTimeout(LONG).build()) {
+      var queue = new AcknowledgedQueue<>(own, "shared", Codec.LONG, HOUR);
+      for (int i = 0; i < 16; i++) {
+        var consumer =
+            new FutureTask<>(
+                () -> {
+                  while (true) {
+                    var delivery = queue.take();
+                    delivery.acknowledge();
+                    done.add(delivery.element());
+                  }
+                });
+        consumers.add(consumer);
+        Background.start(consumer);
+      }
+      long before = raftIndex() - probe.leaseRequests.get();
+      for (int burst : List.of(1, 1, 1, 1, 1, 1, 2, 2, 5, 40, 1, 1, 1, 1, 1)) {
+        var adds = LongStream.range(0, burst).mapToObj(producer::prepareAdd).toArray(Put[]::new);
+        root().kv().run(Txn.of(adds));
+        for (int i = 0; i < burst; i++) {
+          done.take();
+        }
+      }
+
+      // 15 transactions add 60 elements. The store may write a few entries of its own.
+      assertThat(raftIndex() - probe.leaseRequests.get() - before)
+          .isLessThanOrEqualTo(15 + 2 * 60 + 5);
+    }
+    for (var consumer : consumers) {
+      assertThatThrownBy(consumer::get).hasCauseInstanceOf(ClientClosedException.class);
+    }
+  }
+
+  @Test
+  void delayedElementsAreReadAtMostOnceASecondAndReturn() throws Exception {
+    var keys = QueueKeys.of("q");
+    long timer = client.leases().grant(HOUR).id();
+    for (int batch = 0; batch < 50; batch++) {
+      Txn delayed = Txn.of();
+      for (int i = 0; i < 60; i++) {
+        Bytes key = new ElementId(1, 0, 60L * batch + i).under(keys.elements());
+        delayed =
+            delayed.then(
+                Put.of(key, Bytes.of("-1")),
+                Put.of(keys.claimOf(key), Bytes.EMPTY).withLease(timer));
+      }
+      client.kv().run(delayed);
+    }
+    var queue = new AcknowledgedQueue<>(client, "q", Codec.LONG, HOUR);
+    var scanner = new QueueClaims(client, keys, HOUR).scanner;
+    var claimsRead = new AtomicLong();
+    long start = System.nanoTime();
+    for (long i = 0; i < 30; i++) {
+      queue.add(i);
+      Coordination.Step<List<KeyValue>> scan =
+          attempt ->
+              Optional.of(
+                  scanner.firstFree(attempt, 2, false, lease -> claimsRead.incrementAndGet()));
+      assertThat(client.coordination().await("scan", Deadline.never(), scan).orElseThrow())
+          .hasSize(1);
+      var delivery = queue.take();
+      assertThat(delivery.element()).isEqualTo(i);
+      delivery.acknowledge();
+    }
+    long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
+
+    // The first scan needs two requests.
+    assertThat(claimsRead.get()).isLessThanOrEqualTo(3_000 * (seconds + 2) + 30);
+    client.kv().delete(keys.claimOf(new ElementId(1, 0, 7).under(keys.elements())));
+    assertThat(queue.take().element()).isEqualTo(-1);
+    client.kv().delete(keys.claimOf(new ElementId(1, 0, 3).under(keys.elements())));
+    assertThat(queue.take(Duration.ZERO)).isPresent();
+    client.leases().revoke(timer);
+  }
+
+  @Test
+  void longDelaysThatBeginWithinASecondShareALease() throws Exception {
+    var queue = new AcknowledgedQueue<>(client, "q", Codec.LONG, HOUR);
+    LongStream.range(0, 20).forEach(queue::add);
+    long start = System.nanoTime();
+    for (int i = 0; i < 20; i++) {
+      queue.take().retryAfter(HOUR);
+    }
+    Get claims = Get.prefix("q/claims/");
+    var delayed =
+        await()
+            .atMost(LONG)
+            .until(
+                () -> client.kv().run(claims).keyValues(),
+                all -> all.stream().allMatch(claim -> claim.version() == 2));
+    long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
+
+    assertThat(delayed).hasSize(20);
+    assertThat(delayed.stream().map(KeyValue::lease).distinct().count())
+        .isLessThanOrEqualTo(seconds + 1);
   }
 
   /** Each consumer has its own queue object, as in separate processes. */

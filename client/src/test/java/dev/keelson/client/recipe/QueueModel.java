@@ -35,6 +35,7 @@ final class QueueModel {
   private final AcknowledgedQueue<Long> queue;
   private final List<Element> elements = new ArrayList<>();
   private final List<Long> failed = new ArrayList<>();
+  private @Nullable QueueProbe probe;
   private long added;
   private boolean full;
   private AcknowledgedQueue<Long> consumer;
@@ -66,6 +67,12 @@ final class QueueModel {
     this.random = new Random(seed);
     this.queue = open();
     this.consumer = queue;
+  }
+
+  /** Also interrupts consumers. The probe must observe the model's clients. */
+  QueueModel interruptingWith(QueueProbe observer) {
+    probe = observer;
+    return this;
   }
 
   private AcknowledgedQueue<Long> open() {
@@ -156,6 +163,10 @@ final class QueueModel {
           .isInstanceOf(QuotaExceededException.class)
           .hasMessageEndingWith("readwrite permission on the prefix " + quotaPattern + "reserved/");
       return;
+    }
+    if (probe != null && !free.isEmpty() && random.nextInt(3) == 0) {
+      probe.beforeClaimOfThisThread(Thread.currentThread()::interrupt);
+      assertThatThrownBy(consumer::take).isInstanceOf(InterruptedException.class);
     }
     var taken = consumer.take(Duration.ZERO);
     for (Element element : free) {

@@ -1,0 +1,35 @@
+package dev.keelson.client.recipe;
+
+import dev.keelson.chaos.history.Observation;
+import dev.keelson.client.ClientObserver;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Counts lease requests, and acts at the moment when a consumer sends its claim. */
+final class QueueProbe implements ClientObserver {
+  private record Trap(Thread consumer, Runnable action) {}
+
+  final AtomicInteger leaseRequests = new AtomicInteger();
+  private final AtomicReference<@Nullable Trap> trap = new AtomicReference<>();
+
+  /** A consumer reads on its own thread, and claims on another. */
+  void beforeClaimOfThisThread(Runnable action) {
+    trap.set(new Trap(Thread.currentThread(), action));
+  }
+
+  @Override
+  public Observation callStarted(String method) {
+    if (method.endsWith("/LeaseGrant") || method.endsWith("/LeaseRevoke")) {
+      leaseRequests.incrementAndGet();
+    }
+    Trap set = trap.get();
+    if (set != null
+        && method.endsWith("/Txn")
+        && !set.consumer.equals(Thread.currentThread())
+        && trap.compareAndSet(set, null)) {
+      set.action.run();
+    }
+    return report -> {};
+  }
+}
