@@ -12,11 +12,13 @@ import dev.keelson.client.Contract;
 import dev.keelson.client.Coordination;
 import dev.keelson.client.CuttingProxy;
 import dev.keelson.client.Deadline;
+import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeptLease;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.Releases;
 import dev.keelson.client.StoreUnderTest;
+import dev.keelson.client.Txn;
 import dev.keelson.client.cache.Cache;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -31,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,12 +158,7 @@ class ClosedWaitsTest extends Contract {
       for (int i = 0; i < THREADS; i++) {
         waits.forEach((method, wait) -> waiters.add(start(method, wait)));
       }
-      for (Waiter waiter : waiters) {
-        await()
-            .pollDelay(Duration.ZERO)
-            .atMost(2, MINUTES)
-            .until(() -> waiter.thread.getState() != Thread.State.RUNNABLE);
-      }
+      awaitBlocked(waiters);
       if (network == Network.FROZEN_DURING_THE_WAIT) {
         proxy.freeze(true);
       }
@@ -181,6 +179,51 @@ class ClosedWaitsTest extends Contract {
       if (network != Network.REFUSING) {
         assertThat(released).succeedsWithin(2, MINUTES);
       }
+    }
+  }
+
+  @Test
+  void callsOfRecipesEndWithTheConnections() throws Exception {
+    var waiters = new ArrayList<Waiter>();
+    try (var proxy = new CuttingProxy(store().endpoints().get(0));
+        var closing = builder().endpoints(proxy.endpoint()).callTimeout(LONG).build()) {
+      var kept = closing.leases().keepKey(Bytes.of("kept"), VALUE, LONG);
+      var owner = new DistributedLock(closing, "owned", LONG).acquire();
+      var counter = new AtomicCounter(closing, "counter");
+      var queue = new DistributedQueue<>(closing, "queue", Codec.UTF8);
+      var configuration = new DoubleBufferedConfiguration(closing, "settings");
+      Map<String, Callable<?>> calls =
+          Map.of(
+              "update", Executors.callable(() -> kept.update(VALUE)),
+              "run", () -> owner.run(Txn.of()),
+              "add", () -> counter.add(1),
+              "poll", queue::poll,
+              "follow", () -> configuration.follow(published -> {}),
+              "start", Cache.of(closing, KeyRange.prefix("cache/"), Codec.UTF8)::start,
+              "stream",
+                  () -> {
+                    try (var all = closing.kv().stream(Get.prefix("a"))) {
+                      return all.count();
+                    }
+                  });
+      proxy.freeze(true);
+      for (int i = 0; i < THREADS; i++) {
+        calls.forEach((method, call) -> waiters.add(start(method, call)));
+      }
+      awaitBlocked(waiters);
+    }
+
+    for (Waiter waiter : waiters) {
+      assertThat(waiter.outcome).as(waiter.method).succeedsWithin(2, MINUTES);
+    }
+  }
+
+  private static void awaitBlocked(List<Waiter> waiters) {
+    for (Waiter waiter : waiters) {
+      await()
+          .pollDelay(Duration.ZERO)
+          .atMost(2, MINUTES)
+          .until(() -> waiter.thread.getState() != Thread.State.RUNNABLE);
     }
   }
 
