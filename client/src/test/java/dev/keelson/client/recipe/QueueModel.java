@@ -3,6 +3,7 @@ package dev.keelson.client.recipe;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.keelson.client.Codec;
 import dev.keelson.client.KeelsonClient;
@@ -165,8 +166,7 @@ final class QueueModel {
       return;
     }
     if (probe != null && !free.isEmpty() && random.nextInt(3) == 0) {
-      probe.beforeClaimOfThisThread(Thread.currentThread()::interrupt);
-      assertThatThrownBy(consumer::take).isInstanceOf(InterruptedException.class);
+      interruptClaim(probe);
     }
     var taken = consumer.take(Duration.ZERO);
     for (Element element : free) {
@@ -182,6 +182,17 @@ final class QueueModel {
       return;
     }
     assertThat(taken).isEmpty();
+  }
+
+  /** On a busy machine, the withdrawal outlasts the call. Its last step revokes the lease. */
+  private void interruptClaim(QueueProbe observer) {
+    int before = observer.revocations.get();
+    observer.beforeClaimOfThisThread(Thread.currentThread()::interrupt);
+    assertThatThrownBy(consumer::take).isInstanceOf(InterruptedException.class);
+    await()
+        .atMost(QueueContract.LONG)
+        .pollDelay(Duration.ZERO)
+        .until(() -> observer.revocations.get() > before);
   }
 
   private void settle() {

@@ -11,6 +11,7 @@ final class QueueProbe implements ClientObserver {
   private record Trap(Thread consumer, Runnable action) {}
 
   final AtomicInteger leaseRequests = new AtomicInteger();
+  final AtomicInteger revocations = new AtomicInteger();
   private final AtomicReference<@Nullable Trap> trap = new AtomicReference<>();
 
   /** A consumer reads on its own thread, and claims on another. */
@@ -22,6 +23,9 @@ final class QueueProbe implements ClientObserver {
   public Observation callStarted(String method) {
     if (method.endsWith("/LeaseGrant") || method.endsWith("/LeaseRevoke")) {
       leaseRequests.incrementAndGet();
+    }
+    if (method.endsWith("/LeaseRevoke")) {
+      revocations.incrementAndGet();
     }
     Trap set = trap.get();
     if (set != null
