@@ -1,6 +1,5 @@
 package dev.keelson.client.recipe;
 
-import dev.keelson.chaos.history.Observation;
 import dev.keelson.client.ClientObserver;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;

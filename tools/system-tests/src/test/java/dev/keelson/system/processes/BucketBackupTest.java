@@ -20,6 +20,7 @@ import dev.keelson.server.backup.s3.S3Bucket;
 import dev.keelson.server.config.BackupLocation;
 import dev.keelson.server.support.age.Identities;
 import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,9 +132,8 @@ class BucketBackupTest {
     }
   }
 
-  /** Takes about three minutes, because the shortest interval is one. */
+  /** The member's part takes three minutes, because the shortest interval is one. */
   @Test
-  @Tag("extended")
   void memberDeletesExpiredBackupsFromABucketAtItsQuota() throws IOException {
     Path minio = External.needsMinio();
     var flags =
@@ -154,6 +154,9 @@ class BucketBackupTest {
         assertThatThrownBy(() -> place.append("probe", new byte[bytes]))
             .as("%d bytes", bytes)
             .isInstanceOf(BackupPlace.FullException.class);
+      }
+      if (!Tier.isExtended()) {
+        return;
       }
       setQuota(port, 1 << 30);
 
