@@ -118,7 +118,7 @@ final class QueueClaims {
       try {
         held = claim(attempt, loan, candidates);
       } finally {
-        taker.endClaim(held.isPresent());
+        taker.endClaim(held.map(own -> own.element().key()).orElse(null));
       }
       contention.recordRequest(start, System.nanoTime());
       if (held.isPresent() || lastTry.isOver()) {

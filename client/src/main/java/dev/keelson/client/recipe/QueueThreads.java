@@ -66,12 +66,14 @@ final class QueueThreads {
       }
     }
 
-    void endClaim(boolean won) {
+    /** The claim has won this element, which can be a later candidate, or none. */
+    void endClaim(@Nullable Bytes won) {
       synchronized (QueueThreads.this) {
+        boolean wonFirst = won != null && won.equals(claiming);
         claiming = null;
         for (Taker other : active) {
-          // The element may still be free, which no event would report.
-          if (!won && other != this && other.attempt != null) {
+          // The first candidate may still be free, which no later event would report.
+          if (!wonFirst && other != this && other.attempt != null) {
             other.attempt.retryNow();
           }
         }

@@ -28,8 +28,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -192,6 +194,7 @@ abstract class QueueContract extends Contract {
         var consumer =
             new FutureTask<>(
                 () -> {
+                  probe.consumers.add(Thread.currentThread());
                   while (true) {
                     var delivery = queue.take();
                     delivery.acknowledge();
@@ -201,7 +204,7 @@ abstract class QueueContract extends Contract {
         consumers.add(consumer);
         Background.start(consumer);
       }
-      long before = raftIndex() - probe.leaseRequests.get();
+      int before = probe.transactionsOfOtherThreads.get();
       for (int burst : List.of(1, 1, 1, 1, 1, 1, 2, 2, 5, 40, 1, 1, 1, 1, 1)) {
         var adds = LongStream.range(0, burst).mapToObj(producer::prepareAdd).toArray(Put[]::new);
         root().kv().run(Txn.of(adds));
@@ -210,12 +213,37 @@ abstract class QueueContract extends Contract {
         }
       }
 
-      // 15 transactions add 60 elements. The store may write a few entries of its own.
-      assertThat(raftIndex() - probe.leaseRequests.get() - before)
-          .isLessThanOrEqualTo(15 + 2 * 60 + 5);
+      // 15 transactions add 60 elements. A claim that times out costs a few more.
+      assertThat(probe.transactionsOfOtherThreads.get() - before)
+          .isBetween(15 + 2 * 60, 15 + 2 * 60 + 5);
     }
     for (var consumer : consumers) {
       assertThatThrownBy(consumer::get).hasCauseInstanceOf(ClientClosedException.class);
+    }
+  }
+
+  @Test
+  void claimOfALaterCandidateWakesTheThreadThatSkippedTheFirst() throws Exception {
+    var free =
+        Stream.of("first", "second")
+            .map(key -> new KeyValue(Bytes.of(key), Bytes.EMPTY, 1, 1, 1, 0))
+            .toList();
+    var threads = new QueueThreads();
+    var claimed = new AtomicBoolean();
+    try (var claimer = threads.enter();
+        var watcher = threads.enter()) {
+      Coordination.Step<KeyValue> read =
+          attempt -> {
+            assertThat(watcher.beginRead(attempt)).isZero();
+            if (!claimed.getAndSet(true)) {
+              assertThat(claimer.beginClaim(free, 2)).isEqualTo(free);
+              claimer.endClaim(free.get(1).key());
+            }
+            return watcher.remaining(free.subList(0, 1), 1).stream().findFirst();
+          };
+
+      assertThat(client.coordination().await("element", Deadline.in(LONG), read))
+          .contains(free.get(0));
     }
   }
 
