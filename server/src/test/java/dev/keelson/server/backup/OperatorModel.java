@@ -3,6 +3,7 @@ package dev.keelson.server.backup;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.etcd.store.ChangeConsumer;
 import dev.keelson.etcd.store.StoreState;
@@ -60,6 +61,9 @@ public final class OperatorModel implements OperatedCluster.Site {
 
   /** The parts in the location, in the order of each timeline's log. */
   private final Map<String, List<Saved>> saved = new TreeMap<>();
+
+  /** The timelines that have received a late upload of another cluster. */
+  private final Set<String> takenLate = new HashSet<>();
 
   private final Map<String, Integer> counts = new TreeMap<>();
   private final List<String> events = new ArrayList<>();
@@ -559,13 +563,14 @@ public final class OperatorModel implements OperatedCluster.Site {
     hasEncrypted |= part.head.getRecipientsId() != 0;
     if (parts.isEmpty()) {
       count("timelines");
-      assertThat(saved.values())
+      assertThat(Maps.filterKeys(saved, id -> !takenLate.contains(id)).values())
           .as("a cluster leaves its timeline only if another one took it")
           .noneMatch(
               other -> !isLate && !other.isEmpty() && other.getLast().cluster.equals(part.cluster));
     }
     if (isLate && parts.stream().anyMatch(part::excludes)) {
       faults.hasOtherLog = true;
+      takenLate.add(part.head.getTimeline().getId());
       return; // no restore may return it
     }
     int at = parts.size();
