@@ -7,6 +7,7 @@ import dev.keelson.client.Deadline;
 import dev.keelson.client.KeyValue;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +70,7 @@ final class QueueThreads {
     /** The claim has won this element, which can be a later candidate, or none. */
     void endClaim(@Nullable Bytes won) {
       synchronized (QueueThreads.this) {
-        boolean wonFirst = won != null && won.equals(claiming);
+        boolean wonFirst = claiming != null && Objects.equals(claiming, won);
         claiming = null;
         for (Taker other : active) {
           // The first candidate may still be free, which no later event would report.
