@@ -68,6 +68,10 @@ export const scenarios = {
     await tab.go('#leases?id=-00000000000001a');
     await run(world, tab, 'Revoke this lease');
     assert.equal(await root.get('/revoked'), undefined);
+    await tab.sees('It has expired or was revoked', 'dialog');
+    await tab.press('Escape');
+    await tab.dialogClosed();
+    tab.assertNoErrors(/status of 404 .*inspect\/leases/);
   },
 
   async 'the commands of a finding address the page, not the advertised URLs'({ tab, root }) {

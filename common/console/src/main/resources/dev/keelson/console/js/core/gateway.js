@@ -57,6 +57,9 @@ export class CallError extends Error {
 /** @param {unknown} error */
 export const isDenied = (error) => error instanceof CallError && error.code === 7;
 
+/** @param {unknown} error */
+export const isNotFound = (error) => error instanceof CallError && error.code === 5;
+
 /** @param {string} path @param {object} request @param {string | null} token @param {AbortSignal} [signal] */
 async function post(path, request, token, signal) {
   const headers = new Headers({ 'Content-Type': 'application/json' });

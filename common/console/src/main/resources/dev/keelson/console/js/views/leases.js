@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { change, linkWith } from '../core/address.js';
 import { fromBase64 } from '../core/bytes.js';
 import { ago, count, duration, leaseId, num, plural } from '../core/format.js';
+import { isNotFound } from '../core/gateway.js';
 import { leases } from '../core/inspect.js';
 import { useKept, useLoad } from '../core/loading.js';
 import { mayWrite, useSession } from '../core/session.js';
@@ -66,8 +67,15 @@ function queueCard({ name, election, entries = [], length = 0 }) {
 function LeaseDialog({ id }) {
   const session = useSession();
   const decimal = String(id.startsWith('-') ? -BigInt(`0x${id.slice(1)}`) : BigInt(`0x${id}`));
-  const loaded = useLoad((signal) => leases({ id: decimal }, signal), [id]);
-  const render = (/** @type {Api.Leases} */ { leases: [lease] = [] }) =>
+  const loaded = useLoad(
+    (signal) =>
+      leases({ id: decimal }, signal).then(
+        (response) => response.leases ?? [],
+        (error) => (isNotFound(error) ? [] : Promise.reject(error)),
+      ),
+    [id],
+  );
+  const render = (/** @type {Api.Lease[]} */ [lease]) =>
     lease
       ? html`
         ${facts([
