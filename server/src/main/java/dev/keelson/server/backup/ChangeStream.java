@@ -54,6 +54,7 @@ final class ChangeStream {
 
   private long writtenBefore;
   private long writtenCompaction;
+  private long lastIndex;
 
   /** What a stream reads from and writes to. */
   record Context(
@@ -146,9 +147,15 @@ final class ChangeStream {
     }
     var head = carried.setBeforeEpochSeconds(before).clone();
     StoreTimeline.of(content).point().ifPresent(head::setPoint);
+    lastIndex = head.getPoint().getIndex();
     return head.setRevision(content.revision())
         .setCompactRevision(Math.max(content.compactRevision(), 0))
         .build();
+  }
+
+  /** The log index of the store when this stream last read it; 0 if it is not known. */
+  long lastIndex() {
+    return lastIndex;
   }
 
   /** Takes effect with the next part. */

@@ -145,14 +145,27 @@ final class StreamChoice {
     return own.isPresent() ? own : furthestIncluded(byWriter.getOrDefault(false, List.of()), store);
   }
 
-  /** The store can include several, if a cluster has written nothing since it was copied. */
+  /**
+   * The store can include several, if a cluster has written nothing since it was copied. This
+   * process keeps its own unless another has gone further, even if its last files were lost.
+   */
   private Optional<Timeline> furthestIncluded(List<Timeline> candidates, StoreTimeline store)
       throws IOException {
     var included = new TreeMap<End, Timeline>(LOG_ORDER);
+    var used = Optional.<Timeline>empty();
     for (Timeline timeline : candidates) {
       var saved = endsOf(timeline);
       if (!saved.isEmpty() && isIncluded(saved.getLast(), store)) {
         included.put(saved.getLast(), timeline);
+        if (lastUsed.filter(stream -> timeline.hasId(stream.timeline())).isPresent()) {
+          used = Optional.of(timeline);
+        }
+      }
+    }
+    if (used.isPresent()) {
+      long furthest = included.lastKey().saved.head().getPoint().getIndex();
+      if (furthest > 0 && furthest <= lastUsed.orElseThrow().lastIndex()) {
+        return used;
       }
     }
     return Optional.ofNullable(included.lastEntry()).map(Map.Entry::getValue);

@@ -113,7 +113,8 @@ final class Timeline {
     return switch (wanted) {
       case Wanted.Newest() -> true;
       case Wanted.AtRevision(long revision) ->
-          revision > info.getForkRevision() || revision >= begin().revision();
+          revision >= info.getForkRevision() + (beganAfterFork() ? 1 : 0)
+              || revision >= begin().revision();
       case Wanted.AtTime(var time) ->
           time.getEpochSecond()
                   >= (info.getBeginEpochSeconds() > 0
@@ -121,6 +122,14 @@ final class Timeline {
                       : begin().beforeEpochSeconds())
               || mayRepeat(time);
     };
+  }
+
+  /** Only its first change file shows that, and retention deletes that file in time. */
+  private boolean beganAfterFork() {
+    var first = streams.getFirst();
+    return first.identity().getStreamNumber() == 1
+        && first.changes().getFirst().number() == 1
+        && first.changes().getFirst().after() > info().getForkRevision();
   }
 
   /** One line for the operator, from the names and ends of the files. */
