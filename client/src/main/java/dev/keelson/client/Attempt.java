@@ -1,11 +1,15 @@
 package dev.keelson.client;
 
+import dev.keelson.api.status.StatusCode;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * What a step of {@link Coordination#await} works with. A step without a result names what it waits
@@ -38,6 +42,46 @@ public final class Attempt {
     Duration left = deadline.left();
     Duration atLeast = left.compareTo(MIN_CALL) < 0 ? MIN_CALL : left;
     return coordination.client().within(atLeast.compareTo(MAX_CALL) > 0 ? MAX_CALL : atLeast);
+  }
+
+  /**
+   * Executes a write that acquires something, with the timeout of {@link #client}. An interrupt or
+   * closing the client ends the wait, but does not cancel the request, which could otherwise arrive
+   * after its withdrawal. {@link KeelsonClient#close} waits for the withdrawal as for a release.
+   *
+   * @param adopt takes ownership of the result, on this thread
+   * @param withdraw starts to undo the write, without blocking. It runs when a request has finished
+   *     for which this method throws one of the following exceptions
+   * @throws IndefiniteException if the outcome is unknown, or the thread is interrupted. An
+   *     interrupted thread waits up to three seconds for the withdrawal, and stays interrupted
+   * @throws ClientClosedException if the client is closed
+   */
+  public <R, T> T runOrWithdraw(
+      Op<R> write, Function<R, T> adopt, Supplier<CompletableFuture<Void>> withdraw) {
+    Calls calls = coordination.calls();
+    var settled = new CompletableFuture<Void>();
+    var unused = settled.thenRun(calls.background().onClose(() -> settled));
+    CompletableFuture<Void> withdrawn = CompletableFuture.completedFuture(null);
+    try {
+      coordination.checkOpen();
+      CallFuture<R> request = client().kv().start(write);
+      var finished = new Semaphore(0);
+      var outcome = request.handle((result, failure) -> true).thenRun(finished::release);
+      try {
+        boolean unusedToo = coordination.acquire(finished, Deadline.never());
+        return adopt.apply(calls.await(request));
+      } catch (IndefiniteException | ClientClosedException e) {
+        withdrawn = outcome.thenCompose(done -> withdraw.get());
+        throw e;
+      } catch (InterruptedException e) {
+        withdrawn = outcome.thenCompose(done -> withdraw.get());
+        boolean unusedToo = calls.connection().awaitRelease(withdrawn);
+        Thread.currentThread().interrupt();
+        throw new IndefiniteException(StatusCode.CANCELLED, "interrupted");
+      }
+    } finally {
+      var unusedToo = withdrawn.whenComplete((result, failure) -> settled.complete(null));
+    }
   }
 
   /** Runs the step again when a key in the range may have changed. */

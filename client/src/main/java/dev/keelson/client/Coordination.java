@@ -245,6 +245,25 @@ public final class Coordination {
             });
   }
 
+  /**
+   * Runs the signal whenever the watched keys may have changed: after each event, when the watch
+   * starts or fails, and when it expires at the deadline. The signal runs on the I/O thread, so it
+   * must not block. This method does not block either.
+   */
+  public Watcher signalUntil(WatchSpec spec, Deadline deadline, Runnable signal) {
+    KeySignal watch = signalOn(spec, signal);
+    Runnable expire =
+        () -> {
+          watch.close();
+          signal.run();
+        };
+    IoLoop.Timer timer = calls.loop().after(deadline.left(), expire);
+    return () -> {
+      timer.cancel();
+      watch.close();
+    };
+  }
+
   /** Returns the client's observer, to which recipes report their metrics. */
   public ClientObserver observer() {
     return calls.config().observer();

@@ -72,6 +72,11 @@ public final class Kv {
     return calls.await(requests.of(operation));
   }
 
+  /** Starts a call whose future does not depend on the client's executor. */
+  <R> CallFuture<R> start(Op<R> operation) {
+    return calls.start(requests.of(operation));
+  }
+
   /** For a transaction that may be applied twice, and so can leave a stalled member. */
   TxnResult runRepeatable(Txn transaction) {
     return calls.await(requests.txn(transaction, CallKind.REPEATABLE_WRITE));

@@ -139,7 +139,7 @@ public final class AcknowledgedQueue<T> {
 
   /**
    * Claims the first unclaimed element, waiting as long as necessary, also through an outage. There
-   * is no timeout.
+   * is no timeout. If the client is closed during a claim, that claim does not count as a delivery.
    *
    * @throws InterruptedException if the thread is interrupted. An element that was being claimed
    *     returns to the queue, and the claim does not count as a delivery. The call waits up to

@@ -26,11 +26,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /** Claims the first free element of a queue. Thread-safe. */
 final class QueueClaims {
@@ -55,6 +54,10 @@ final class QueueClaims {
   }
 
   QueueClaims(KeelsonClient client, QueueKeys keys, Duration ttl) {
+    this(client, keys, ttl, QueueScanner.SCAN_INTERVAL);
+  }
+
+  QueueClaims(KeelsonClient client, QueueKeys keys, Duration ttl, Duration scanInterval) {
     this.client = client;
     this.keys = keys;
     this.leases = new LeasePool(client, ttl);
@@ -62,7 +65,8 @@ final class QueueClaims {
     this.readingElements = KeyPermission.read(client, KeyRange.prefix(keys.elements()));
     this.readingReserved = KeyPermission.read(client, KeyRange.prefix(keys.reserved()));
     this.reserving = KeyPermission.readWrite(client, KeyRange.prefix(keys.reserved()));
-    this.scanner = new QueueScanner(keys, reserving);
+    var head = new DelayedHead(client.coordination(), keys, threads::wakeUp);
+    this.scanner = new QueueScanner(keys, reserving, head, scanInterval);
   }
 
   /** Returns empty if the deadline passes first. */
@@ -116,7 +120,7 @@ final class QueueClaims {
       long start = System.nanoTime();
       Optional<Held> held = Optional.empty();
       try {
-        held = claim(attempt, loan, candidates);
+        held = claimOrReserve(attempt, loan, candidates);
       } finally {
         taker.endClaim(held.map(own -> own.element().key()).orElse(null));
       }
@@ -137,51 +141,20 @@ final class QueueClaims {
     return nanos > 0;
   }
 
-  /** An interrupt must not cancel the request, which could then arrive after its withdrawal. */
-  private Optional<Held> claim(Attempt attempt, LeasePool.Loan loan, List<KeyValue> free)
-      throws InterruptedException {
-    KeptLease lease = loan.lease(attempt);
-    Kv kv = attempt.client().kv();
-    var request =
-        CompletableFuture.supplyAsync(
-            () -> claimOrReserve(kv, lease, free), task -> inBackground("claim an element", task));
+  /** The lease goes to the delivery or to the withdrawal, and otherwise stays with the loan. */
+  private Optional<Held> send(
+      Attempt attempt,
+      LeasePool.Loan loan,
+      KeptLease lease,
+      Txn claim,
+      Function<TxnResult, Optional<Held>> adopt) {
     try {
-      Optional<Held> held = await(request);
+      Optional<Held> held = attempt.runOrWithdraw(claim, adopt, () -> withdraw(lease));
       held.ifPresent(unused -> loan.detach());
       return held;
-    } catch (InterruptedException | ClientClosedException e) {
+    } catch (IndefiniteException | ClientClosedException e) {
       loan.detach();
-      var withdrawn = request.handle((held, failure) -> lease).thenCompose(this::withdraw);
-      boolean unused = client.connection().awaitRelease(withdrawn);
       throw e;
-    } catch (NotFoundException e) {
-      loan.discard();
-      return Optional.empty();
-    } catch (IndefiniteException e) {
-      loan.detach();
-      var unused = withdraw(lease);
-      throw e;
-    }
-  }
-
-  private void inBackground(String what, Runnable task) {
-    var unused = client.coordination().retryInBackground(what, task);
-  }
-
-  private <T> T await(CompletableFuture<T> request) throws InterruptedException {
-    var finished = new Semaphore(0);
-    var unused = request.whenComplete((result, failure) -> finished.release());
-    boolean unusedToo = client.coordination().acquire(finished, Deadline.never());
-    if (Thread.interrupted()) {
-      throw new InterruptedException("interrupted while claiming an element");
-    }
-    try {
-      return request.get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof Error error) {
-        throw error;
-      }
-      throw e.getCause() instanceof RuntimeException failure ? failure : new CompletionException(e);
     }
   }
 
@@ -209,7 +182,7 @@ final class QueueClaims {
     for (KeyValue claim : kv.run(Get.range(KeyRange.prefix(keys.claims()))).keyValues()) {
       if (claim.lease() == lease) {
         uncount(
-            keys.elements().plus(claim.key().from(keys.claims().size())),
+            keys.elementOf(claim.key()),
             Txn.when(claim.key()).isStill(claim).then(Delete.key(claim.key())));
       }
     }
@@ -237,12 +210,16 @@ final class QueueClaims {
     }
   }
 
-  private Optional<Held> claimOrReserve(Kv kv, KeptLease lease, List<KeyValue> free) {
+  private Optional<Held> claimOrReserve(Attempt attempt, LeasePool.Loan loan, List<KeyValue> free) {
+    KeptLease lease = loan.lease(attempt);
     try {
-      return claimFirst(kv, lease, free);
+      return claimFirst(attempt, loan, lease, free);
+    } catch (NotFoundException e) {
+      loan.discard();
+      return Optional.empty();
     } catch (QuotaExceededException e) {
       return reserving.ifGranted(
-          () -> reserve(kv, lease, free),
+          () -> reserve(attempt, loan, lease, free),
           () -> {
             throw reserving.explain(e);
           });
@@ -256,7 +233,8 @@ final class QueueClaims {
   }
 
   /** The server chooses among the candidates, so concurrent requests all succeed, in order. */
-  private Optional<Held> claimFirst(Kv kv, KeptLease lease, List<KeyValue> candidates) {
+  private Optional<Held> claimFirst(
+      Attempt attempt, LeasePool.Loan loan, KeptLease lease, List<KeyValue> candidates) {
     var reads = candidates.stream().map(element -> Get.key(element.key())).toList();
     var tries = new Txn[candidates.size()];
     for (int i = tries.length - 1; i >= 0; i--) {
@@ -267,7 +245,11 @@ final class QueueClaims {
               .then(claim, Put.keepingValue(element.key(), 0).keepingLease(), reads.get(i));
       tries[i] = i + 1 < tries.length ? own.orElse(tries[i + 1]) : own;
     }
-    TxnResult result = kv.run(tries[0]);
+    return send(attempt, loan, lease, tries[0], result -> adopt(lease, tries, reads, result));
+  }
+
+  private Optional<Held> adopt(KeptLease lease, Txn[] tries, List<Get> reads, TxnResult outer) {
+    TxnResult result = outer;
     int skipped = 0;
     while (!result.succeeded()) {
       if (++skipped == tries.length) {
@@ -284,14 +266,15 @@ final class QueueClaims {
   }
 
   /** Adds neither a key nor a byte. The new key only names the lease, so that it outlives it. */
-  private Optional<Held> reserve(Kv kv, KeptLease lease, List<KeyValue> candidates) {
-    if (client.leases().find(lease.id()).isEmpty()) {
-      lease.close();
+  private Optional<Held> reserve(
+      Attempt attempt, LeasePool.Loan loan, KeptLease lease, List<KeyValue> candidates) {
+    if (attempt.client().leases().find(lease.id()).isEmpty()) {
+      loan.discard();
       return Optional.empty();
     }
     for (KeyValue candidate : candidates) {
       Get read = Get.key(candidate.key());
-      TxnResult found = kv.run(keys.ifFree(candidate).then(read));
+      TxnResult found = attempt.client().kv().run(keys.ifFree(candidate).then(read));
       if (found.succeeded()) {
         KeyValue stored = found.of(read).first().orElseThrow();
         var id = ElementId.of(keys.elements(), stored);
@@ -299,16 +282,20 @@ final class QueueClaims {
             id.withDeliveries(id.deliveries() + 1)
                 .withTag(keys.leaseTag(lease.id()))
                 .under(keys.reserved());
-        TxnResult moved =
-            kv.run(QueueKeys.move(keys.ifFree(stored).and(key).isAbsent(), stored, key));
-        if (!moved.succeeded()) {
-          break;
-        }
-        contention.won(0);
-        var reserved = new KeyValue(key, stored.value(), moved.revision(), moved.revision(), 1, 0);
-        return Optional.of(new Held(client.coordination().adopt(lease, reserved), reserved));
+        Txn move = QueueKeys.move(keys.ifFree(stored).and(key).isAbsent(), stored, key);
+        return send(
+            attempt, loan, lease, move, moved -> adoptReserved(lease, key, stored.value(), moved));
       }
     }
     return Optional.empty();
+  }
+
+  private Optional<Held> adoptReserved(KeptLease lease, Bytes key, Bytes value, TxnResult moved) {
+    if (!moved.succeeded()) {
+      return Optional.empty();
+    }
+    contention.won(0);
+    var reserved = new KeyValue(key, value, moved.revision(), moved.revision(), 1, 0);
+    return Optional.of(new Held(client.coordination().adopt(lease, reserved), reserved));
   }
 }

@@ -29,6 +29,10 @@ record QueueKeys(Bytes elements, Bytes claims, Bytes reserved, Bytes failed, Byt
     return claims.plus(idOf(element));
   }
 
+  Bytes elementOf(Bytes claim) {
+    return elements.plus(claim.from(claims.size()));
+  }
+
   /**
    * Converts the ID of a lease to the tag of a reserved element, and back. The tag depends on the
    * queue, so that the lease does not also hold the element in an imported copy.

@@ -11,6 +11,7 @@ import dev.keelson.client.Kv;
 import dev.keelson.client.QuotaExceededException;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
+import dev.keelson.client.recipe.DelayedHead.Start;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,15 +30,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueScanner {
   /** Limits how late an element is noticed that has returned to the head of a busy queue. */
-  private static final Duration SCAN_INTERVAL = Duration.ofSeconds(1);
+  static final Duration SCAN_INTERVAL = Duration.ofSeconds(1);
 
   private static final int SCANNED_ELEMENTS = 512;
 
-  /** Fewer claimed elements at the head are cheap enough to read in every scan. */
+  /** Fewer delayed elements at the head are cheap enough to read in every scan. */
   private static final int MIN_SKIPPED = 64;
 
   private final QueueKeys keys;
   private final KeyPermission reserving;
+  private final DelayedHead head;
+  private final Duration scanInterval;
 
   /** The leases of reserved elements that were found alive, and when to check each again. */
   private final Map<Long, Deadline> leaseChecks = new ConcurrentHashMap<>();
@@ -46,17 +49,12 @@ final class QueueScanner {
 
   private record Window(Bytes first, Bytes end, Deadline expiry) {}
 
-  private final AtomicReference<@Nullable Start> start = new AtomicReference<>();
-
-  /**
-   * The ordered elements before this key were claimed or delayed at the last scan from the head.
-   */
-  private record Start(Bytes key, Deadline expiry) {}
-
   /** The number of claims at the last scan from the head, which saves the next one a request. */
   private volatile long lastClaimed;
 
-  QueueScanner(QueueKeys keys, KeyPermission reserving) {
+  QueueScanner(QueueKeys keys, KeyPermission reserving, DelayedHead head, Duration scanInterval) {
+    this.head = head;
+    this.scanInterval = scanInterval;
     this.keys = keys;
     this.reserving = reserving;
   }
@@ -64,7 +62,7 @@ final class QueueScanner {
   /** Makes the next call start at the head. */
   void reset() {
     window.set(null);
-    start.set(null);
+    head.set(null);
   }
 
   /**
@@ -80,13 +78,7 @@ final class QueueScanner {
             ? List.of()
             : readOn(attempt.client().kv(), known, count, 2L * count);
     if (free.isEmpty()) {
-      Start from = start.get();
-      if (isPoll || from == null || from.expiry.isOver()) {
-        free = scan(attempt, count, null, leasesInUse);
-      } else {
-        attempt.retryAfter(from.expiry.left()); // the wake-up may have been for a skipped element
-        free = scan(attempt, count, from, leasesInUse);
-      }
+      free = scan(attempt, count, isPoll ? null : head.start(attempt), leasesInUse);
     }
     return free.stream().limit(count).toList();
   }
@@ -131,7 +123,8 @@ final class QueueScanner {
       boolean withReserved) {
     Kv kv = attempt.client().kv();
     Bytes mark = keys.elements().plus(ElementId.MARK);
-    Bytes first = from == null ? mark : from.key;
+    Bytes first = from == null ? mark : from.key();
+    long changes = head.changes();
     // keysOnly() may omit the leases
     Get randomClaims = Get.range(KeyRange.between(keys.claims(), keys.claimOf(mark)));
     Get orderedClaims =
@@ -162,12 +155,14 @@ final class QueueScanner {
         claimed = (long) claims.size() + count;
         continue;
       }
-      Deadline expiry = from == null ? Deadline.in(SCAN_INTERVAL) : from.expiry;
+      Deadline expiry =
+          from == null || from.expiry().isOver() ? Deadline.in(scanInterval) : from.expiry();
+      Bytes end = endOfDelayed(found.of(orderedClaims).keyValues(), free);
       if (from == null) {
         lastClaimed = claims.size();
-        var all = found.of(ordered).keyValues();
-        int skipped = free.isEmpty() ? all.size() : all.indexOf(free.get(0));
-        start.set(skipped < MIN_SKIPPED ? null : new Start(all.get(skipped - 1).key(), expiry));
+        head.set(end == null ? null : new Start(end, expiry, changes));
+      } else if (end != null) {
+        head.outgrown();
       }
       window.set(
           others.isEmpty() && free.size() > count
@@ -175,6 +170,22 @@ final class QueueScanner {
               : null);
       return merge(free, others);
     }
+  }
+
+  /**
+   * Returns the last delayed element before the free ones, or null if there are only a few. A delay
+   * rewrites the claim. Other claims end soon, and each of them would then cost a scan.
+   */
+  private @Nullable Bytes endOfDelayed(List<KeyValue> claims, List<KeyValue> free) {
+    Bytes limit =
+        free.isEmpty() ? KeyRange.prefix(keys.claims()).end() : keys.claimOf(free.get(0).key());
+    var delayed =
+        claims.stream()
+            .filter(claim -> claim.version() > 1 && claim.key().compareTo(limit) < 0)
+            .toList();
+    return delayed.size() < MIN_SKIPPED
+        ? null
+        : keys.elementOf(delayed.get(delayed.size() - 1).key());
   }
 
   /** An imported position can be far ahead of this cluster's revisions. */

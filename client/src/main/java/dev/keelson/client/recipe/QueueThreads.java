@@ -115,6 +115,15 @@ final class QueueThreads {
     }
   }
 
+  /** Makes the threads that are reading or watching read again. */
+  synchronized void wakeUp() {
+    for (Taker taker : active) {
+      if (taker.attempt != null) {
+        taker.attempt.retryNow();
+      }
+    }
+  }
+
   Taker enter() {
     return new Taker();
   }

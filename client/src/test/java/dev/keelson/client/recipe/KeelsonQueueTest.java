@@ -34,6 +34,12 @@ class KeelsonQueueTest extends QueueContract {
   }
 
   @Test
+  void reservationInFlightWhenTheClientClosesIsNoDelivery() throws Exception {
+    root().quotas().set(Quota.of("closedFull/").withMaxKeys(1));
+    closeDuringClaim("closedFull", true);
+  }
+
+  @Test
   void waiterOfAFullQueueGetsTheElementOfAClosedClient() throws Exception {
     root().quotas().set(Quota.of("full/").withMaxKeys(1));
     var queue = new AcknowledgedQueue<>(root(), "full", Codec.LONG);

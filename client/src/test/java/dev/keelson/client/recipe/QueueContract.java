@@ -17,6 +17,7 @@ import dev.keelson.client.Delete;
 import dev.keelson.client.Get;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Put;
+import dev.keelson.client.Releases;
 import dev.keelson.client.Txn;
 import dev.keelson.testing.Seeds;
 import java.time.Duration;
@@ -171,7 +172,7 @@ abstract class QueueContract extends Contract {
       var consumer =
           new FutureTask<>(
               () -> {
-                probe.beforeClaimOfThisThread(() -> proxy.loseAnswers(true));
+                probe.beforeClaim(false, () -> proxy.loseAnswers(true));
                 return queue.take().deliveryCount();
               });
       Background.start(consumer);
@@ -181,6 +182,46 @@ abstract class QueueContract extends Contract {
 
       assertThat(consumer.get()).isOne();
     }
+  }
+
+  @Test
+  void claimInFlightWhenTheClientClosesIsNoDelivery() throws Exception {
+    closeDuringClaim("closed", false);
+  }
+
+  void closeDuringClaim(String name, boolean isFull) throws Exception {
+    var queue = new AcknowledgedQueue<>(root(), name, Codec.LONG, HOUR);
+    queue.add(1L);
+    Get all = Get.prefix(name + "/");
+    var unclaimed = root().kv().run(all).keyValues();
+    try (var proxy = new CuttingProxy(store().endpoints().get(0));
+        var closing = builder().endpoints(proxy.endpoint()).build()) {
+      probe.beforeClaim(isFull, () -> proxy.loseAnswers(true));
+      var consumer =
+          new FutureTask<>(() -> new AcknowledgedQueue<>(closing, name, Codec.LONG, HOUR).take());
+      Background.start(consumer);
+      await().atMost(LONG).until(() -> !root().kv().run(all).keyValues().equals(unclaimed));
+
+      var released = Releases.start(closing);
+
+      assertThatThrownBy(consumer::get).hasCauseInstanceOf(ClientClosedException.class);
+      assertThat(released).isNotDone();
+      proxy.loseAnswers(false);
+      assertThat(released).succeedsWithin(LONG);
+    }
+    assertThat(queue.take(LONG).map(Delivery::deliveryCount)).contains(1);
+  }
+
+  /** Another thread would lose the trace parent, and Java 17 has only a few background threads. */
+  @Test
+  void claimIsSentByTheConsumersThread() throws Exception {
+    var queue = new AcknowledgedQueue<>(client, "q", Codec.LONG);
+    queue.add(1L);
+    probe.claims.clear();
+
+    queue.take().acknowledge();
+
+    assertThat(probe.claims).containsOnly(Thread.currentThread());
   }
 
   @Test
@@ -194,7 +235,6 @@ abstract class QueueContract extends Contract {
         var consumer =
             new FutureTask<>(
                 () -> {
-                  probe.consumers.add(Thread.currentThread());
                   while (true) {
                     var delivery = queue.take();
                     delivery.acknowledge();
@@ -204,7 +244,7 @@ abstract class QueueContract extends Contract {
         consumers.add(consumer);
         Background.start(consumer);
       }
-      int before = probe.transactionsOfOtherThreads.get();
+      probe.claims.clear();
       for (int burst : List.of(1, 1, 1, 1, 1, 1, 2, 2, 5, 40, 1, 1, 1, 1, 1)) {
         var adds = LongStream.range(0, burst).mapToObj(producer::prepareAdd).toArray(Put[]::new);
         root().kv().run(Txn.of(adds));
@@ -213,9 +253,8 @@ abstract class QueueContract extends Contract {
         }
       }
 
-      // 15 transactions add 60 elements. A claim that times out costs a few more.
-      assertThat(probe.transactionsOfOtherThreads.get() - before)
-          .isBetween(15 + 2 * 60, 15 + 2 * 60 + 5);
+      // A claim that times out costs a few more.
+      assertThat(probe.claims).hasSizeBetween(60, 65);
     }
     for (var consumer : consumers) {
       assertThatThrownBy(consumer::get).hasCauseInstanceOf(ClientClosedException.class);
@@ -247,21 +286,63 @@ abstract class QueueContract extends Contract {
     }
   }
 
+  private static Bytes delayedKey(QueueKeys keys, long tag) {
+    return new ElementId(1, 0, tag).under(keys.elements());
+  }
+
+  /** Adds elements with the even tags below 6,000, and returns the lease of their delay. */
+  private long addDelayed(QueueKeys keys) {
+    long timer = client.leases().grant(HOUR).id();
+    for (int batch = 0; batch < 50; batch++) {
+      Txn claimed = Txn.of();
+      Txn delayed = Txn.of();
+      for (int i = 0; i < 60; i++) {
+        Bytes key = delayedKey(keys, 2 * (60L * batch + i));
+        claimed = claimed.then(Put.of(key, Bytes.of("-1")), Put.of(keys.claimOf(key), Bytes.EMPTY));
+        delayed = delayed.then(Put.keepingValue(keys.claimOf(key), timer));
+      }
+      client.kv().run(claimed);
+      client.kv().run(delayed);
+    }
+    return timer;
+  }
+
+  /** Without a scan interval, every element arrives as if after a long pause. */
+  @Test
+  void unchangedDelayedElementsAreNotReadAgainInAQuietQueue() throws Exception {
+    var keys = QueueKeys.of("q");
+    long timer = addDelayed(keys);
+    var queue = new AcknowledgedQueue<>(client, "q", Codec.LONG, HOUR);
+    var quiet = new QueueClaims(client, keys, HOUR, Duration.ZERO);
+    var claimsRead = new AtomicLong();
+    Coordination.Step<List<KeyValue>> scan =
+        attempt ->
+            Optional.of(
+                quiet.scanner.firstFree(attempt, 2, false, lease -> claimsRead.incrementAndGet()));
+    for (long i = 0; i < 30; i++) {
+      queue.add(i);
+      var delivery = queue.take();
+      // A slow handler holds the element during the scan.
+      assertThat(client.coordination().await("scan", Deadline.never(), scan).orElseThrow())
+          .isEmpty();
+      delivery.acknowledge();
+    }
+
+    // Two requests for the first scan, one to confirm it, and one for the start of each watch.
+    assertThat(claimsRead.get()).isLessThan(3_000 * 8);
+    client.kv().delete(keys.claimOf(delayedKey(keys, 14)));
+    assertThat(quiet.take(Deadline.in(LONG)).orElseThrow().element().key())
+        .isEqualTo(delayedKey(keys, 14));
+    client.kv().put(delayedKey(keys, 7), Bytes.of("-2"));
+    assertThat(quiet.take(Deadline.in(LONG)).orElseThrow().element().key())
+        .isEqualTo(delayedKey(keys, 7));
+    client.leases().revoke(timer);
+  }
+
   @Test
   void delayedElementsAreReadAtMostOnceASecondAndReturn() throws Exception {
     var keys = QueueKeys.of("q");
-    long timer = client.leases().grant(HOUR).id();
-    for (int batch = 0; batch < 50; batch++) {
-      Txn delayed = Txn.of();
-      for (int i = 0; i < 60; i++) {
-        Bytes key = new ElementId(1, 0, 60L * batch + i).under(keys.elements());
-        delayed =
-            delayed.then(
-                Put.of(key, Bytes.of("-1")),
-                Put.of(keys.claimOf(key), Bytes.EMPTY).withLease(timer));
-      }
-      client.kv().run(delayed);
-    }
+    long timer = addDelayed(keys);
     var queue = new AcknowledgedQueue<>(client, "q", Codec.LONG, HOUR);
     var scanner = new QueueClaims(client, keys, HOUR).scanner;
     var claimsRead = new AtomicLong();
@@ -282,9 +363,9 @@ abstract class QueueContract extends Contract {
 
     // The first scan needs two requests.
     assertThat(claimsRead.get()).isLessThanOrEqualTo(3_000 * (seconds + 2) + 30);
-    client.kv().delete(keys.claimOf(new ElementId(1, 0, 7).under(keys.elements())));
+    client.kv().delete(keys.claimOf(delayedKey(keys, 14)));
     assertThat(queue.take().element()).isEqualTo(-1);
-    client.kv().delete(keys.claimOf(new ElementId(1, 0, 3).under(keys.elements())));
+    client.kv().delete(keys.claimOf(delayedKey(keys, 6)));
     assertThat(queue.take(Duration.ZERO)).isPresent();
     client.leases().revoke(timer);
   }

@@ -187,7 +187,7 @@ final class QueueModel {
   /** On a busy machine, the withdrawal outlasts the call. Its last step revokes the lease. */
   private void interruptClaim(QueueProbe observer) {
     int before = observer.revocations.get();
-    observer.beforeClaimOfThisThread(Thread.currentThread()::interrupt);
+    observer.beforeClaim(full && random.nextBoolean(), Thread.currentThread()::interrupt);
     assertThatThrownBy(consumer::take).isInstanceOf(InterruptedException.class);
     await()
         .atMost(QueueContract.LONG)
