@@ -177,8 +177,7 @@ libraries() {
   tar -xf "$name-maven.tar.gz"
   # The file names of a snapshot version have a timestamp.
   for jar in "$name-maven"/dev/keelson/*/"$version"/*.jar; do
-    # The shaded client has the sources and the Javadoc of keelson-client.
-    [[ $jar != *-sources.jar && $jar != *-javadoc.jar && $jar != *-client-shaded-* ]] || continue
+    [[ $jar != *-sources.jar && $jar != *-javadoc.jar ]] || continue
     [ -s "${jar%.jar}-sources.jar" ] || fail "${jar##*/} lacks its sources"
     [[ -s ${jar%.jar}-javadoc.jar || $(unzip -Z1 "$jar") != *.class* ]] || fail "${jar##*/} lacks its Javadoc"
   done
