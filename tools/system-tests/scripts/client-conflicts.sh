@@ -28,16 +28,21 @@ maven_pom() {
   echo "<artifactId>$1</artifactId><version>1</version>$2</project>"
 }
 
+# maven_project DIRECTORY DEPENDENCY...
+maven_project() {
+  local coordinates group artifact version xml=''
+  for coordinates in "${@:2}"; do
+    IFS=: read -r group artifact version <<<"$coordinates"
+    xml+="<dependency><groupId>$group</groupId><artifactId>$artifact</artifactId><version>$version</version></dependency>"
+  done
+  mkdir -p "$1"
+  maven_pom "${1##*/}" "<dependencies>$xml</dependencies>" >"$1/pom.xml"
+}
+
 maven_class_paths() {
-  local name first second coordinates group artifact version xml modules=''
+  local name first second modules=''
   while read -r name first second; do
-    xml=''
-    for coordinates in "$first" "$second"; do
-      IFS=: read -r group artifact version <<<"$coordinates"
-      xml+="<dependency><groupId>$group</groupId><artifactId>$artifact</artifactId><version>$version</version></dependency>"
-    done
-    mkdir -p "maven/$name"
-    maven_pom "$name" "<dependencies>$xml</dependencies>" >"maven/$name/pom.xml"
+    maven_project "maven/$name" "$first" "$second"
     modules+="<module>$name</module>"
   done < <(conflict_cases)
   maven_pom conflicts "<packaging>pom</packaging><modules>$modules</modules>" >maven/pom.xml
@@ -61,21 +66,50 @@ gradle_class_paths() {
   with_gradle -p gradle help
 }
 
-# Unpacks each class path with jetcd into one directory, as a fat jar that merges no files: the first file wins.
-fat_class_paths() {
-  local project jar
-  for project in maven/*-jetcd-core; do
-    mkdir -p "fat/${project#*/}"
-    for jar in $(tr : ' ' <"$project/class-path"); do
-      unzip -qn "$jar" -d "fat/${project#*/}/classes" || return
-    done
-    echo "$PWD/fat/${project#*/}/classes" >"fat/${project#*/}/class-path"
-  done
-}
-
-# try_conflicts maven|gradle|fat
+# try_conflicts maven|gradle
 try_conflicts() {
   "$1_class_paths" && run_frameworks "$1"/*/class-path
+}
+
+# Packs each of Maven's class paths into an executable jar that merges no files: the first file wins.
+try_fat_jars() {
+  local project jar jars
+  mkdir fat
+  for project in maven/*/; do
+    project=${project%/}
+    cp -R classes unpacked && IFS=: read -ra jars <<<"$(<"$project/class-path")" || return
+    for jar in "${jars[@]}"; do
+      unzip -qn "$jar" -d unpacked || return
+    done
+    # Fat jar tools drop these too.
+    rm -f unpacked/{,META-INF/versions/*/}module-info.class unpacked/META-INF/{INDEX.LIST,*.{MF,SF,RSA,DSA}}
+    "$JAVA_HOME/bin/jar" -c -0 -f "fat/${project#*/}.jar" -e com.example.ClientCheck -C unpacked . || return
+    rm -r unpacked
+  done
+  run_frameworks fat/*.jar && rm -r fat
+}
+
+# Compares both artifacts in projects that have no other dependency.
+measure_clients() {
+  local artifact
+  for artifact in keelson-client keelson-client-shaded; do
+    maven_project "only/$artifact" "dev.keelson:$artifact:$(product_version)"
+    maven -f "only/$artifact" "${class_path_goal:?}" -Dmdep.outputFile=class-path || return
+  done
+  # Users run with the default JVM options.
+  JAVA_TOOL_OPTIONS='' run_main FirstResponse only/keelson-client{,-shaded}/class-path
+}
+
+# The notices must name each third-party package in the shaded jar.
+check_shaded_notices() {
+  local version jar notices packages package
+  version=$(product_version)
+  jar=${repository:?}/dev/keelson/keelson-client-shaded/$version/keelson-client-shaded-$version.jar
+  notices=$(unzip -p "$jar" META-INF/keelson-client-shaded/THIRD-PARTY-NOTICES.txt) &&
+    packages=$(unzip -Z1 "$jar" | grep -oP '^(dev/keelson/shaded/)?\K(?!dev/|api/|tls/)(com/google|[a-z]+)/[a-z]+(?=/)') || return
+  for package in $(sort -u <<<"$packages" | tr / . | grep -vx com.google); do
+    grep -qF "$package" <<<"$notices" || { echo "the notices lack $package" && return 1; }
+  done
 }
 
 # Runs in a Spring Boot project. The exclusion is the one in docs/start/java-client.md.

@@ -2,10 +2,11 @@
 # Builds and runs the projects in examples/outside as their users do, and runs a program that was
 # compiled against a release with this build's libraries. Checks whose tools are missing are skipped.
 #
-#   tools/system-tests/scripts/outside-projects.sh [--all] [--built | --repository=DIR | GIT_URL]
+#   tools/system-tests/scripts/outside-projects.sh [--all | --measure] [--built | --repository=DIR | GIT_URL]
 #
 #   --all     adds the older releases, Gradle, JUnit 5, the Spring Boot projects, the client on Java 25
 #             and on the class paths of Spring Boot and Quarkus, and the test kit on Java 17 and 21
+#   --measure only prints the size and the time to the first response of both client artifacts, as --all does
 #   --built   uses the jars that were built in this tree, instead of the manual's install command
 #   --repository=DIR  uses the Maven repository of a release, and adds JUnit 5 and the frameworks
 #   GIT_URL   runs the install command in a clone of that repository, instead of in this tree
@@ -14,10 +15,11 @@
 # 77 a check was skipped despite --all or --repository.
 set -uo pipefail
 
-all=false built=false origin='' packaged=''
+all=false measure=false built=false origin='' packaged=''
 for argument; do
   case $argument in
     --all) all=true ;;
+    --measure) measure=true ;;
     --built) built=true ;;
     --repository=*) packaged=${argument#*=} ;;
     -*)
@@ -236,13 +238,16 @@ try_older_java() {
   done
 }
 
-# The arguments are files that contain a class path.
-run_frameworks() {
+# run_main CLASS ARGUMENT...: runs a class of tools/system-tests/frameworks.
+run_main() {
   local libraries
   libraries=$(cat "$work/class-path")
   "$jdk25/bin/javac" -proc:none -d classes -cp "$libraries" src/*.java &&
-    "$jdk25/bin/java" --enable-native-access=ALL-UNNAMED -cp "classes:$libraries" com.example.Frameworks "$@"
+    "$jdk25/bin/java" --enable-native-access=ALL-UNNAMED -cp "classes:$libraries" "com.example.$1" "${@:2}"
 }
+
+# Each argument is an executable jar, or a file that contains a class path.
+run_frameworks() { run_main Frameworks "$@"; }
 
 try_frameworks() { maven "$class_path_goal" -Dmdep.outputFile=class-path && run_frameworks ./*/class-path; }
 
@@ -290,6 +295,22 @@ expect_gradle() {
   esac
 }
 
+list_libraries() {
+  expect 'dependencies of all libraries, Maven' '' "$jdk25" released \
+    maven "$class_path_goal" "-Dmdep.outputFile=$work/class-path"
+}
+
+print_measurements() {
+  expect 'size and first response of both clients' '' "$jdk25" frameworks measure_clients
+  sed -n 's/^measured: /         /p' "$work/log"
+}
+
+if $measure; then
+  list_libraries
+  print_measurements
+  exit $((failed > 0))
+fi
+
 mapfile -t releases < <(awk '!/^#/ { print $1 }' "$work/released/releases.txt")
 # No Debian release has both older JDKs.
 if $all; then install_jdks 17 21; elif [ -n "$packaged" ]; then install_jdks 17; fi
@@ -304,8 +325,7 @@ if $all; then
   try_older_java
 fi
 
-expect 'dependencies of all libraries, Maven' '' "$jdk25" released \
-  maven "$class_path_goal" "-Dmdep.outputFile=$work/class-path"
+list_libraries
 for release in "${releases[@]}"; do
   if $all || [ "$release" = "${releases[-1]}" ]; then
     try_released "$release"
@@ -317,14 +337,16 @@ if $all || [ -n "$packaged" ]; then
   sed -i "0,/<dependencies>/s,,&$junit5," "$work/junit-5/pom.xml"
   expect 'test kit, JUnit 5' '' "$jdk25" junit-5 maven test
   expect 'client under Spring Boot and Quarkus, without keelson-bom' '4 class paths passed' "$jdk25" frameworks try_frameworks
+  expect 'third-party notices of the shaded client' '' "$jdk25" frameworks check_shaded_notices
   expect 'clients beside other gRPC users, Maven' '12 class paths passed' "$jdk25" frameworks try_conflicts maven
-  expect 'clients beside jetcd, fat jar' '4 class paths passed' "$jdk25" frameworks try_conflicts fat
+  expect 'clients beside other gRPC users, fat jars' '12 class paths passed' "$jdk25" frameworks try_fat_jars
   expect_gradle 'clients beside other gRPC users, Gradle' '12 class paths passed' "$jdk25" frameworks try_conflicts gradle
   expect 'Spring Boot 4 guide, test' '' "$jdk25" spring-boot maven test
   expect 'Spring Boot 4 guide, shaded client' '' "$jdk25" spring-boot try_shaded_starter
   expect 'Spring Boot 4 rolling restart, gateway' '' "$jdk25" spring-discovery maven test -P gateway
 fi
 if $all; then
+  print_measurements
   for project in spring-boot spring-service spring-discovery; do
     cp -R "$root/examples/outside/$project" "$work/$project-3"
     sed -i 's,<version>4[.0-9]*<,<version>3.5.16<,; s,-webmvc<,-web<,; s,<version>2026[.0-9]*<,<version>2025.0.3<,' "$work/$project-3/pom.xml"
