@@ -22,10 +22,12 @@ import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
 import dev.keelson.member.testing.TestProcess;
+import dev.keelson.server.backup.AgeKey;
 import dev.keelson.server.backup.BackupDirectory;
 import dev.keelson.server.backup.BackupPlaces;
 import dev.keelson.testing.Release;
 import dev.keelson.testing.Tier;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +102,7 @@ class RollingUpgradeTest {
           }
           cluster.members().forEach(MemberProcess::stop);
           for (Program reader : List.of(released, Programs.underTest())) {
-            assertThat(verify(reader, scratch))
+            assertThat(snapshot(reader, scratch, "verify"))
                 .contains("revisions 1 to " + revision + " can be restored")
                 .doesNotContain("needs --timeline");
           }
@@ -109,9 +111,36 @@ class RollingUpgradeTest {
             .toArray(String[]::new));
   }
 
-  private String verify(Program reader, Path scratch) {
+  /** A release must ignore the file that records the digest of an encrypted backup. */
+  @ParameterizedTest
+  @MethodSource("releasesWithTimelines")
+  void releaseRestoresTheEncryptedBackupsOfThisBuild(Release release, @TempDir Path scratch)
+      throws IOException {
+    var key = AgeKey.generate(scratch.resolve("key"));
+    var place = new BackupDirectory(new PosixDisk(), backups);
+    Clusters.with(
+        Programs.underTest(),
+        1,
+        cluster -> {
+          await().atMost(Clusters.PATIENCE).until(() -> !place.list("sha256-").isEmpty());
+          long revision = put(cluster.member(0));
+          cluster.member(0).stop();
+          var released = ReleasedProgram.of(release);
+          String identity = "--identity=" + key.file();
+          assertThat(snapshot(released, scratch, "verify", identity))
+              .contains("revisions 1 to " + revision + " can be restored");
+          String target = "--data-dir=" + scratch.resolve("restored");
+          assertThat(snapshot(released, scratch, "restore", identity, target))
+              .contains("revision " + revision);
+        },
+        "--backup-dir=" + backups,
+        "--backup-encrypt-to=" + key.publicKey());
+  }
+
+  private String snapshot(Program reader, Path scratch, String action, String... flags) {
     var command = new ArrayList<>(((Program.Keelson) reader).java());
-    command.addAll(List.of("snapshot", "verify", backups.toString()));
+    command.addAll(List.of("snapshot", action, backups.toString()));
+    command.addAll(List.of(flags));
     try (var process =
         new TestProcess(command, Map.of(), scratch.resolve(UUID.randomUUID() + ".log"))) {
       process.start();
