@@ -24,6 +24,7 @@ final class BackgroundWork implements Executor {
   private static final long MAX_PAUSE_MILLIS = 1_000;
 
   private final Set<Supplier<CompletableFuture<?>>> releases = ConcurrentHashMap.newKeySet();
+  private final Set<Runnable> wakeUps = ConcurrentHashMap.newKeySet();
   private volatile boolean closing;
 
   /** Created on first use, because most commands need none. Guarded by this. */
@@ -96,20 +97,23 @@ final class BackgroundWork implements Executor {
 
   /** As {@link #onClose}, for an action that ends a wait. It may run more than once. */
   Runnable wakeOnClose(Runnable wakeUp) {
-    return onClose(
-        () -> {
-          wakeUp.run();
-          return CompletableFuture.completedFuture(null);
-        });
+    wakeUps.add(wakeUp);
+    if (closing) {
+      wakeUp.run();
+    }
+    return () -> wakeUps.remove(wakeUp);
   }
 
   boolean isClosing() {
     return closing;
   }
 
-  /** Starts all registered releases, and also waits for those that the ended waits add. */
+  /**
+   * Ends all waits, then starts all releases, and also waits for those that the ended waits add.
+   */
   CompletableFuture<Void> releaseAll() {
     closing = true;
+    wakeUps.forEach(Runnable::run);
     var pending =
         List.copyOf(releases).stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new);
     return CompletableFuture.allOf(pending)

@@ -89,15 +89,11 @@ public final class Connection {
     var finished = new CompletableFuture<Boolean>();
     var unused = request.whenComplete((result, failure) -> finished.complete(true));
     var woken = finished.copy();
-    Runnable forget =
-        calls
-            .background()
-            .onClose(
-                () -> {
-                  woken.complete(true);
-                  return finished;
-                });
-    if (awaitBriefly(woken)) {
+    Runnable forget = calls.background().onClose(() -> finished);
+    Runnable forgetWakeUp = calls.background().wakeOnClose(() -> woken.complete(true));
+    boolean inTime = awaitBriefly(woken);
+    forgetWakeUp.run();
+    if (inTime) {
       var unusedToo = finished.thenRun(forget);
     } else {
       forget.run();

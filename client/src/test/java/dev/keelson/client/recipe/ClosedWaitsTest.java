@@ -1,5 +1,6 @@
 package dev.keelson.client.recipe;
 
+import static java.util.concurrent.Executors.callable;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -16,10 +17,14 @@ import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeptLease;
 import dev.keelson.client.KeyRange;
+import dev.keelson.client.KeyValue;
+import dev.keelson.client.LeasedKey;
 import dev.keelson.client.Releases;
 import dev.keelson.client.StoreUnderTest;
 import dev.keelson.client.Txn;
 import dev.keelson.client.cache.Cache;
+import dev.keelson.client.controller.Controller;
+import dev.keelson.client.controller.Result;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
@@ -29,11 +34,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executors;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +51,28 @@ class ClosedWaitsTest extends Contract {
   private static final Duration LONG = Duration.ofHours(1);
   private static final Bytes VALUE = Bytes.of("value");
   private static final int THREADS = 3;
+
+  /** The methods of recipes that neither send a request nor wait. */
+  private static final Map<Class<?>, Set<String>> LOCAL =
+      Map.of(
+          Cache.class,
+              Set.of(
+                  "get",
+                  "getVersioned",
+                  "snapshot",
+                  "lookup",
+                  "size",
+                  "revision",
+                  "isFollowing",
+                  "close"),
+          Controller.class, Set.of("isLeading"),
+          Controller.Builder.class, Set.of("start"),
+          Delivery.class, Set.of("deliveryCount", "element", "isHeld", "onLoss"),
+          LeaderSelector.class, Set.of("leadership", "isLeading"),
+          LeaderSelector.Builder.class, Set.of("name", "start"),
+          Leadership.class, Set.of("ownership", "isLeading"),
+          LeasedKey.class, Set.of("key", "isRegistered"),
+          Ownership.class, Set.of("token", "key", "isHeld", "onLoss", "guard"));
 
   enum Network {
     HEALTHY,
@@ -109,36 +137,124 @@ class ClosedWaitsTest extends Contract {
     return all;
   }
 
+  /** Every method that blocks only until the cluster responds. */
+  private static Map<String, Callable<?>> calls(KeelsonClient client) throws InterruptedException {
+    var session = client.leases().keep(LONG);
+    var kept = client.leases().keepKey(Bytes.of("kept"), VALUE, LONG);
+    var owner = new DistributedLock(client, "owned", LONG).acquire();
+    var election = new Election(client, "election");
+    var leadership = election.campaign(session, VALUE);
+    var counter = new AtomicCounter(client, "counter");
+    var barrier = new Barrier(client, "gate");
+    var queue = new DistributedQueue<>(client, "plain", Codec.UTF8);
+    var jobs = new AcknowledgedQueue<>(client, "jobs", Codec.UTF8, LONG);
+    var delivery = deliveryOf(jobs);
+    var deadLetter = new KeyValue(Bytes.of("jobs/failed/1"), VALUE, 1, 1, 1, 0);
+    var configuration = new DoubleBufferedConfiguration(client, "settings");
+    var registry = new ServiceRegistry<>(client, "services", Codec.UTF8);
+
+    var all = new HashMap<String, Callable<?>>();
+    all.put("LeasedKey.update/1", callable(() -> kept.update(VALUE)));
+    all.put("Ownership.run/1", () -> owner.run(Txn.of()));
+    all.put("Election.leader/0", election::leader);
+    all.put("Election.observe/1", () -> election.observe(leader -> {}));
+    all.put("Leadership.proclaim/1", callable(() -> leadership.proclaim(VALUE)));
+    all.put("AtomicCounter.get/0", counter::get);
+    all.put("AtomicCounter.add/1", () -> counter.add(1));
+    all.put("Barrier.set/0", barrier::set);
+    all.put("Barrier.set/1", () -> barrier.set(session));
+    all.put("Barrier.release/0", barrier::release);
+    all.put("DistributedQueue.add/1", callable(() -> queue.add("")));
+    all.put("DistributedQueue.poll/0", queue::poll);
+    all.put("DistributedQueue.size/0", queue::size);
+    all.put("AcknowledgedQueue.add/1", callable(() -> jobs.add("")));
+    all.put("AcknowledgedQueue.prepareAdd/1", () -> jobs.prepareAdd(""));
+    all.put("AcknowledgedQueue.size/0", jobs::size);
+    all.put("AcknowledgedQueue.failed/0", jobs::failed);
+    all.put("AcknowledgedQueue.undecodable/0", jobs::undecodable);
+    all.put("AcknowledgedQueue.requeue/1", () -> jobs.requeue(deadLetter));
+    all.put("Delivery.acknowledge/0", callable(() -> delivery.acknowledge()));
+    all.put("Delivery.acknowledge/1", () -> delivery.acknowledge(Txn.of()));
+    all.put("DoubleBufferedConfiguration.current/0", configuration::current);
+    all.put(
+        "DoubleBufferedConfiguration.publish/1", callable(() -> configuration.publish(Map.of())));
+    all.put("DoubleBufferedConfiguration.follow/1", () -> configuration.follow(published -> {}));
+    all.put("ServiceRegistry.register/4", () -> registry.register("a", "b", "", LONG));
+    all.put("CacheBuilder.start/0", Cache.of(client, KeyRange.prefix("cache/"), Codec.UTF8)::start);
+    return all;
+  }
+
+  /** Every method that blocks for a few seconds at most, while it releases something. */
+  private static Map<String, Runnable> releases(KeelsonClient client) throws InterruptedException {
+    var jobs = new AcknowledgedQueue<>(client, "released", Codec.UTF8, LONG);
+    var delayed = deliveryOf(jobs);
+    var session = client.leases().keep(LONG);
+    return Map.of(
+        "Delivery.close/0", deliveryOf(jobs)::close,
+        "Delivery.reject/0", deliveryOf(jobs)::reject,
+        "Delivery.retryAfter/1", () -> delayed.retryAfter(LONG),
+        "LeasedKey.close/0", client.leases().keepKey(Bytes.of("closed"), VALUE, LONG)::close,
+        "Ownership.close/0", new DistributedLock(client, "unlocked", LONG).acquire()::close,
+        "Leadership.close/0", new Election(client, "resigned").campaign(session, VALUE)::close,
+        "LeaderSelector.close/0",
+            LeaderSelector.of(client, "selected").start(won -> new CountDownLatch(1).await())
+                ::close,
+        "Controller.close/0",
+            Controller.of(client, "specs/", Codec.UTF8)
+                    .start((key, value, context) -> Result.done())
+                ::close);
+  }
+
+  private static Delivery<String> deliveryOf(AcknowledgedQueue<String> queue)
+      throws InterruptedException {
+    queue.add("");
+    return queue.take();
+  }
+
   @Test
-  void listHasEveryPublicMethodThatWaits() throws Exception {
+  void listsHaveEveryPublicMethodThatBlocks() throws Exception {
     // Claims wait only in an outage, as part of the locks. The application implements Step.
     var listed =
         new ArrayList<>(
             List.of("Coordination.claim/5", "Coordination.claimWithLease/4", "Step.run/1"));
     listed.addAll(waits(client).keySet());
+    listed.addAll(calls(client).keySet());
+    listed.addAll(releases(client).keySet());
     var found = new ArrayList<String>();
     try (var files = Files.walk(SOURCES)) {
       for (Path file :
           files.filter(path -> path.toString().matches(".*/[A-Z]\\w*\\.java")).toList()) {
         String name = SOURCES.relativize(file).toString().replace(".java", "").replace('/', '.');
-        addWaits(Class.forName("dev.keelson.client." + name), found);
+        boolean isRecipe = name.matches("(recipe|cache)\\..*|controller.Controller|LeasedKey");
+        addBlocking(Class.forName("dev.keelson.client." + name), isRecipe, found);
       }
     }
 
     assertThat(found).containsExactlyInAnyOrderElementsOf(listed);
   }
 
-  private static void addWaits(Class<?> type, List<String> found) {
+  private static void addBlocking(Class<?> type, boolean isRecipe, List<String> found) {
     if (Modifier.isPublic(type.getModifiers())) {
       for (Method method : type.getMethods()) {
         if (method.getDeclaringClass() != Object.class
-            && List.of(method.getExceptionTypes()).contains(InterruptedException.class)) {
+            && (List.of(method.getExceptionTypes()).contains(InterruptedException.class)
+                || (isRecipe && mayBlock(type, method)))) {
           found.add(
               type.getSimpleName() + "." + method.getName() + "/" + method.getParameterCount());
         }
       }
-      List.of(type.getDeclaredClasses()).forEach(nested -> addWaits(nested, found));
+      List.of(type.getDeclaredClasses()).forEach(nested -> addBlocking(nested, isRecipe, found));
     }
+  }
+
+  /** A method of a recipe counts as blocking, unless it configures one or is known to be local. */
+  private static boolean mayBlock(Class<?> type, Method method) {
+    Class<?> result = method.getReturnType();
+    boolean configures = result == type || result.getSimpleName().endsWith("Builder");
+    return !type.isInterface()
+        && !type.isRecord()
+        && !configures
+        && !LOCAL.getOrDefault(type, Set.of()).contains(method.getName());
   }
 
   @ParameterizedTest
@@ -187,29 +303,22 @@ class ClosedWaitsTest extends Contract {
     var waiters = new ArrayList<Waiter>();
     try (var proxy = new CuttingProxy(store().endpoints().get(0));
         var closing = builder().endpoints(proxy.endpoint()).callTimeout(LONG).build()) {
-      var kept = closing.leases().keepKey(Bytes.of("kept"), VALUE, LONG);
-      var owner = new DistributedLock(closing, "owned", LONG).acquire();
-      var counter = new AtomicCounter(closing, "counter");
-      var queue = new DistributedQueue<>(closing, "queue", Codec.UTF8);
-      var configuration = new DoubleBufferedConfiguration(closing, "settings");
-      Map<String, Callable<?>> calls =
-          Map.of(
-              "update", Executors.callable(() -> kept.update(VALUE)),
-              "run", () -> owner.run(Txn.of()),
-              "add", () -> counter.add(1),
-              "poll", queue::poll,
-              "follow", () -> configuration.follow(published -> {}),
-              "start", Cache.of(closing, KeyRange.prefix("cache/"), Codec.UTF8)::start,
-              "stream",
-                  () -> {
-                    try (var all = closing.kv().stream(Get.prefix("a"))) {
-                      return all.count();
-                    }
-                  });
+      var calls = calls(closing);
+      calls.put(
+          "Kv.stream/1",
+          () -> {
+            try (var all = closing.kv().stream(Get.prefix("a"))) {
+              return all.count();
+            }
+          });
+      var releases = releases(closing);
       proxy.freeze(true);
       for (int i = 0; i < THREADS; i++) {
         calls.forEach((method, call) -> waiters.add(start(method, call)));
       }
+      awaitBlocked(waiters);
+      assertThat(waiters).noneMatch(waiter -> waiter.outcome.isDone());
+      releases.forEach((method, release) -> waiters.add(start(method, callable(release))));
       awaitBlocked(waiters);
     }
 
