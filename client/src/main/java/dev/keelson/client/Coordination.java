@@ -247,11 +247,11 @@ public final class Coordination {
 
   /**
    * Runs the signal whenever the watched keys may have changed: after each event, when the watch
-   * starts or fails, and when it expires at the deadline. The signal runs on the I/O thread, so it
-   * must not block. This method does not block either.
+   * starts or fails, repeatedly while it is interrupted, and when it expires at the deadline. The
+   * signal runs on the I/O thread, so it must not block. This method does not block either.
    */
   public Watcher signalUntil(WatchSpec spec, Deadline deadline, Runnable signal) {
-    KeySignal watch = signalOn(spec, signal);
+    KeySignal watch = KeySignal.start(streams, spec, namespace, signal, signal);
     Runnable expire =
         () -> {
           watch.close();
@@ -270,7 +270,7 @@ public final class Coordination {
   }
 
   KeySignal signalOn(WatchSpec spec, Runnable signal) {
-    return KeySignal.start(streams, spec, namespace, signal);
+    return KeySignal.start(streams, spec, namespace, signal, () -> {});
   }
 
   KeelsonClient client() {

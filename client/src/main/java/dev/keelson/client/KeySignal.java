@@ -15,17 +15,28 @@ final class KeySignal implements AutoCloseable {
   private static final Duration RESTART_PAUSE = Duration.ofSeconds(1);
 
   private final Runnable signal;
+  private final Runnable whileInterrupted;
   private volatile Watch current;
   private volatile boolean closed;
 
-  private KeySignal(WatchStreams streams, WatchSpec spec, Namespace namespace, Runnable signal) {
+  private KeySignal(
+      WatchStreams streams,
+      WatchSpec spec,
+      Namespace namespace,
+      Runnable signal,
+      Runnable whileInterrupted) {
     this.signal = signal;
+    this.whileInterrupted = whileInterrupted;
     this.current = new Signalling(streams, spec, namespace);
   }
 
   static KeySignal start(
-      WatchStreams streams, WatchSpec spec, Namespace namespace, Runnable signal) {
-    var started = new KeySignal(streams, spec, namespace, signal);
+      WatchStreams streams,
+      WatchSpec spec,
+      Namespace namespace,
+      Runnable signal,
+      Runnable whileInterrupted) {
+    var started = new KeySignal(streams, spec, namespace, signal, whileInterrupted);
     streams.add(started.current);
     return started;
   }
@@ -55,6 +66,11 @@ final class KeySignal implements AutoCloseable {
     void active(long watchId, long revision) {
       super.active(watchId, revision);
       signal.run();
+    }
+
+    @Override
+    void stillInterrupted() {
+      whileInterrupted.run();
     }
 
     @Override

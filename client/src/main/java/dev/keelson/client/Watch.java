@@ -74,8 +74,13 @@ abstract class Watch {
     if (!interrupted) {
       interruptedAt = streams.loop().nanoTime();
       interrupted = true;
+    } else {
+      stillInterrupted();
     }
   }
+
+  /** Called at each further attempt to start or resume the watch. */
+  void stillInterrupted() {}
 
   final long id() {
     return id;
