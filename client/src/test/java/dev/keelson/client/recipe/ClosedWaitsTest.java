@@ -302,7 +302,8 @@ class ClosedWaitsTest extends Contract {
   void callsOfRecipesEndWithTheConnections() throws Exception {
     var waiters = new ArrayList<Waiter>();
     try (var proxy = new CuttingProxy(store().endpoints().get(0));
-        var closing = builder().endpoints(proxy.endpoint()).callTimeout(LONG).build()) {
+        var closing =
+            builder().endpoints(proxy.endpoint()).callTimeout(LONG).keepAlive(LONG, LONG).build()) {
       var calls = calls(closing);
       calls.put(
           "Kv.stream/1",
