@@ -19,6 +19,7 @@ import dev.keelson.server.state.apply.LogReplay;
 import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.MvccStore;
+import dev.keelson.storage.mvcc.ReclaimPlan;
 import dev.keelson.storage.snapshot.StateDirectory;
 import dev.keelson.storage.wal.Wal;
 import dev.keelson.storage.wal.WalConfig;
@@ -91,7 +92,7 @@ final class RandomDirectory {
     while (random.nextInt(4) > 0 && store.compactor().step()) {}
     store.flush();
     if (random.nextInt(6) == 0) {
-      var _ = store.rewriteFiles(Long.MAX_VALUE);
+      var _ = store.rewriteFiles(ReclaimPlan.EVERYTHING, Long.MAX_VALUE);
     }
     if (shape.releasesWal) {
       wal.release(store.flushedIndex());

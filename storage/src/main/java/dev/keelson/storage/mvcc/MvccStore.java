@@ -437,9 +437,20 @@ public final class MvccStore implements AutoCloseable {
     engine.requireSound();
   }
 
+  /**
+   * Finds the values whose rewrite leaves garbage of at most this share of the stored versions.
+   *
+   * @param wanted polled to find out whether the plan is still needed
+   */
+  public ReclaimPlan planReclaim(double maxShare, BooleanSupplier wanted) {
+    engine.flush();
+    var ranges = engine.valueRanges();
+    return ReclaimPlan.of(ranges, ReclaimPlan.liveBytes(engine, ranges, wanted), maxShare);
+  }
+
   /** See {@link KvEngine#rewriteFiles}. */
-  public boolean rewriteFiles(long maxOtherBytes) {
-    return engine.rewriteFiles(maxOtherBytes);
+  public boolean rewriteFiles(ReclaimPlan plan, long maxOtherBytes) {
+    return engine.rewriteFiles(plan.ranges(), maxOtherBytes);
   }
 
   /** See {@link KvEngine#allowCompactions}. */

@@ -7,6 +7,7 @@ import dev.keelson.machine.work.Worker;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.support.measure.Distribution;
 import dev.keelson.storage.mvcc.MvccStore;
+import dev.keelson.storage.mvcc.ReclaimPlan;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,6 +37,9 @@ public final class SpaceReclaimer implements AutoCloseable {
   /** An automatic rewrite copies at most this many bytes for each byte that it frees. */
   private static final int MAX_WRITE_AMPLIFICATION = 5;
 
+  /** It leaves half of the garbage that starts a rewrite, where that costs most to free. */
+  private static final double MAX_REMAINING_SHARE = 0.5 / MAX_WRITE_AMPLIFICATION;
+
   /** The engine rewrites a large store in parts, and deletes the input of each. */
   private static final long MAX_TEMPORARY_BYTES = 768L << 20;
 
@@ -52,8 +56,8 @@ public final class SpaceReclaimer implements AutoCloseable {
   private final BlockingQueue<Consumer<Result>> requests = new ArrayBlockingQueue<>(MAX_REQUESTS);
   private final Distribution rewrites = Distribution.ofSeconds(0.1, 2, 13);
   private volatile @Nullable Worker worker;
-  private boolean closed; // guarded by this, like the next one
-  private @Nullable MvccStore rewriting;
+  private volatile boolean closed;
+  private @Nullable MvccStore rewriting; // guarded by this
 
   /** How a request for defragmentation ended. */
   public sealed interface Result {
@@ -236,16 +240,20 @@ public final class SpaceReclaimer implements AutoCloseable {
           waiting.isEmpty()
               ? freeableBytes(store) * MAX_WRITE_AMPLIFICATION - store.storedBytes()
               : Long.MAX_VALUE;
+      var plan =
+          waiting.isEmpty()
+              ? store.planReclaim(MAX_REMAINING_SHARE, () -> !closed)
+              : ReclaimPlan.EVERYTHING;
       try {
-        if (!setRewriting(store) || !store.rewriteFiles(maxOtherBytes)) {
+        if (!setRewriting(store) || !store.rewriteFiles(plan, maxOtherBytes)) {
           return new Result.Refused("the member is stopping, or cannot read its store");
         }
       } finally {
         setRewriting(null);
       }
       rewrites.record(clock.nanoTime() - attemptNanos);
-      rewrittenBytes = removed;
-      reclaimedBytes = inUse ? reclaimedBytes : removed;
+      rewrittenBytes = removed - (long) (plan.remainingShare() * store.storedBytes());
+      reclaimedBytes = inUse ? reclaimedBytes : rewrittenBytes;
       log.info(
           "defragmented the store bytesBefore={} bytesAfter={} ms={}",
           before,

@@ -15,7 +15,9 @@ import dev.keelson.server.state.apply.MemberRegister;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
+import dev.keelson.storage.mvcc.ReclaimPlan;
 import dev.keelson.storage.mvcc.engine.EngineConfig;
+import dev.keelson.storage.mvcc.engine.EngineFile;
 import dev.keelson.storage.mvcc.engine.RocksEngine;
 import dev.keelson.testing.Seeds;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +25,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -99,9 +103,9 @@ class SpaceReclaimerTest {
   void automaticRewriteSkipsALargeJournal() {
     store.putNote("journal", Bytes.wrap(random(24 << 20, new Random(0))));
     commit();
-    assertThat(store.rewriteFiles(Long.MAX_VALUE)).isTrue();
+    assertThat(store.rewriteFiles(ReclaimPlan.EVERYTHING, Long.MAX_VALUE)).isTrue();
     commit();
-    assertThat(store.rewriteFiles(Long.MAX_VALUE)).isTrue();
+    assertThat(store.rewriteFiles(ReclaimPlan.EVERYTHING, Long.MAX_VALUE)).isTrue();
     var journal = store.files().stream().filter(file -> file.bytes() > 20 * MIB).toList();
     fillAndDelete();
     compact();
@@ -111,6 +115,47 @@ class SpaceReclaimerTest {
 
     awaitFilesBelow(25 * MIB);
     assertThat(journal).hasSize(1).isSubsetOf(store.files());
+  }
+
+  @Test
+  void automaticRewriteKeepsTheFilesWithoutGarbage() {
+    var random = new Random(0);
+    IntStream.range(100, 300).forEach(key -> put(key, 40_000, random));
+    var cold = valuesInOneFile();
+    IntStream.range(0, 100).forEach(key -> put(key, 40_000, random));
+    store.flush();
+    IntStream.range(0, 100).forEach(this::delete);
+    put(0, 1, random);
+    compact();
+    remove();
+
+    restart();
+
+    assertThat(reclaimer.rewrites().counts()).containsOnlyOnce(1);
+    awaitFilesBelow(liveBytes() + MIB / 4);
+    assertThat(store.files()).contains(cold);
+    assertValuesMatchModel();
+  }
+
+  @Test
+  void garbageThatTheEngineHasFreedCausesNoCopy() {
+    var random = new Random(0);
+    IntStream.range(0, 200).forEach(key -> put(key, 40_000, random));
+    IntStream.range(0, 100).forEach(this::delete);
+    put(0, 1, random);
+    compact();
+    remove();
+    var merged = valuesInOneFile();
+
+    worker.run();
+
+    assertThat(reclaimer.rewrites().counts()).containsOnlyOnce(1);
+    assertThat(store.files()).contains(merged);
+  }
+
+  private EngineFile valuesInOneFile() {
+    assertThat(store.rewriteFiles(ReclaimPlan.EVERYTHING, Long.MAX_VALUE)).isTrue();
+    return Collections.max(store.files(), Comparator.comparingLong(EngineFile::bytes));
   }
 
   @Test
@@ -233,7 +278,7 @@ class SpaceReclaimerTest {
     remove();
     store.cancelRewrites();
 
-    assertThat(store.rewriteFiles(Long.MAX_VALUE)).isFalse();
+    assertThat(store.rewriteFiles(ReclaimPlan.EVERYTHING, Long.MAX_VALUE)).isFalse();
 
     store.requireSound();
     put(1, 10, new Random(0));

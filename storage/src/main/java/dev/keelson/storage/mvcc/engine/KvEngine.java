@@ -39,14 +39,19 @@ public interface KvEngine extends EngineReader, AutoCloseable {
   /** Makes everything written before the call durable. */
   void flush();
 
+  /** Divides the flushed values into ranges that cover all keys, in order. */
+  default List<ValueRange> valueRanges() {
+    return List.of(ValueRange.ALL);
+  }
+
   /**
-   * Rewrites the files without deleted records, which frees their disk space. Takes as long as it
-   * takes to copy all data. Reads and writes continue.
+   * Rewrites the files of the indexes and of some values without deleted records, which frees their
+   * disk space. Takes as long as it takes to copy them. Reads and writes continue.
    *
    * @param maxOtherBytes the families without versions of keys are skipped if they exceed this
    * @return false if {@link #cancelRewrites} or {@link #allowCompactions} stopped it
    */
-  default boolean rewriteFiles(long maxOtherBytes) {
+  default boolean rewriteFiles(List<ValueRange> values, long maxOtherBytes) {
     return true;
   }
 

@@ -1,6 +1,8 @@
 package dev.keelson.storage.mvcc.engine;
 
+import dev.keelson.raft.Bytes;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -47,9 +49,11 @@ final class RocksCompactions implements AutoCloseable {
   }
 
   /** Returns false if it was canceled. */
-  boolean rewrite(ColumnFamilyHandle family) throws RocksDBException {
+  boolean rewrite(ColumnFamilyHandle family, List<ValueRange> ranges) throws RocksDBException {
     try {
-      db.compactRange(family, null, null, rewrite);
+      for (var range : ranges) {
+        db.compactRange(family, bound(range.first()), bound(range.last()), rewrite);
+      }
       return !rewrite.canceled();
     } catch (RocksDBException e) {
       if (RocksErrors.has(e, Status.Code.Incomplete)) {
@@ -57,6 +61,10 @@ final class RocksCompactions implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  private static byte @Nullable [] bound(Bytes key) {
+    return key.isEmpty() ? null : key.toArray();
   }
 
   @Override

@@ -355,14 +355,27 @@ public final class RocksEngine implements KvEngine {
   }
 
   @Override
-  public boolean rewriteFiles(long maxOtherBytes) {
+  public List<ValueRange> valueRanges() {
+    return use(
+        () -> {
+          try {
+            return ValueRanges.of(db, handle(Family.CHANGES));
+          } catch (RocksDBException e) {
+            throw failure("read", e);
+          }
+        });
+  }
+
+  @Override
+  public boolean rewriteFiles(List<ValueRange> values, long maxOtherBytes) {
     return use(
         () -> {
           try {
             boolean all = otherBytes() <= maxOtherBytes;
             for (var family : Family.byNumber()) {
+              var ranges = family == Family.CHANGES ? values : List.of(ValueRange.ALL);
               if ((all || !WITHOUT_VERSIONS.contains(family))
-                  && !compactions.rewrite(handle(family))) {
+                  && !compactions.rewrite(handle(family), ranges)) {
                 return false;
               }
             }

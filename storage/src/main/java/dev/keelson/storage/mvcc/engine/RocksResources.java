@@ -48,6 +48,9 @@ final class RocksResources implements AutoCloseable {
   private static final long META_FIRST_LEVEL_BYTES = 4L << 20;
   // A merge needs free disk space for its output until it deletes its input.
   private static final long MAX_COMPACTION_BYTES = 512L << 20;
+  // A few deletes of old values are merged with all files between them, up to three of this size.
+  private static final long VALUE_FILE_BYTES = 32L << 20;
+
   // Flushes and compactions write to the disk in steps of this size. A sync of the WAL would
   // otherwise wait while a whole file of 64 MiB is written at once.
   private static final long WRITEBACK_BYTES = 1L << 20;
@@ -207,7 +210,10 @@ final class RocksResources implements AutoCloseable {
       case CHANGES -> {
         // A list reads its values in random order, and a whole block for each.
         table.setBlockSize(2 << 10);
-        tuned.setCompressionType(CompressionType.LZ4_COMPRESSION);
+        tuned
+            .setCompressionType(CompressionType.LZ4_COMPRESSION)
+            .setTargetFileSizeBase(VALUE_FILE_BYTES)
+            .setMaxCompactionBytes(3 * VALUE_FILE_BYTES);
       }
     }
     return tuned.setTableFormatConfig(table);

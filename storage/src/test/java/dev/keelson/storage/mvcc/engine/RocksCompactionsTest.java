@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +27,7 @@ class RocksCompactionsTest {
 
       engine.allowCompactions(false);
 
-      assertThat(engine.rewriteFiles(Long.MAX_VALUE)).isFalse();
+      assertThat(engine.rewriteFiles(List.of(ValueRange.ALL), Long.MAX_VALUE)).isFalse();
       addTables(engine, FLUSHES);
       engine.requireSound();
       assertThat(engine.work().delayedBytesPerSecond()).isZero();
@@ -57,13 +58,13 @@ class RocksCompactionsTest {
     try (var engine = engines.openWithoutCompactions(directory)) {
       addTables(engine, 2);
       engine.allowCompactions(true);
-      assertThat(engine.rewriteFiles(Long.MAX_VALUE)).isTrue();
+      assertThat(engine.rewriteFiles(List.of(ValueRange.ALL), Long.MAX_VALUE)).isTrue();
 
       engine.cancelRewrites();
       engine.allowCompactions(false);
       engine.allowCompactions(true);
 
-      assertThat(engine.rewriteFiles(Long.MAX_VALUE)).isFalse();
+      assertThat(engine.rewriteFiles(List.of(ValueRange.ALL), Long.MAX_VALUE)).isFalse();
     }
   }
 
