@@ -38,8 +38,8 @@ class InstalledLauncherTest {
   @ParameterizedTest
   @CsvSource({
     "server, member.jvm, keelson.aot, store.jar, false",
-    "etcdutl snapshot restore f, member.jvm, keelson.aot, store.jar, false",
-    "etcdutl --name save snap -w json rest f, member.jvm, keelson.aot, store.jar, false",
+    "etcdutl snapshot restore f, member.jvm, keelson.aot, store.jar, true",
+    "etcdutl --name save snap -w json rest f, member.jvm, keelson.aot, store.jar, true",
     "etcdctl --debug snapshot --endpoints e:1 save restore, save.jvm, command.aot, cli.jar, true",
     "etcdctl put snapshot restore, command.jvm, command.aot, cli.jar, false",
     "lock l -- etcdctl snapshot save f, command.jvm, command.aot, cli.jar, false",

@@ -1,10 +1,12 @@
 package dev.keelson.server.admin;
 
+import dev.keelson.etcd.bolt.OpenFile;
 import dev.keelson.etcd.store.EtcdStore;
 import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.disk.StoredFiles;
 import dev.keelson.machine.disk.SystemEntries;
+import dev.keelson.machine.work.Pipeline;
 import dev.keelson.server.backup.BackupDirectory;
 import dev.keelson.server.backup.BackupPlace;
 import dev.keelson.server.backup.IssuedRevisions;
@@ -29,6 +31,7 @@ import dev.keelson.server.state.apply.StateImport;
 import dev.keelson.server.support.age.Identities;
 import dev.keelson.storage.mvcc.MvccStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -206,20 +209,46 @@ public final class SnapshotRestore {
                 warnings.add("the highest issued revision is not known exactly: " + file.line()));
   }
 
+  /** Checks the digest during the import. A wrong digest explains any other failure. */
   private Restored fromFile(Source source) throws IOException {
-    try (var file = PlainSnapshot.open(source.path, source.identities)) {
+    try (var file = PlainSnapshot.open(source.path, source.identities);
+        var digest = new Pipeline("keelson-digest")) {
       if (!source.skipHashCheck) {
         if (!SnapshotDigest.isPresent(file.size())) {
           throw new RestoreException("snapshot missing hash but --skip-hash-check=false");
         }
-        SnapshotDigest.check(file, file.content());
+        digest.add(() -> checkDigest(file));
       }
       if (bump.amount() > 0) {
         exceed(IssuedRevisions.around(source.path, disk));
       }
       try (var from = EtcdStore.open(file)) {
-        return write((store, members, unused) -> EtcdImport.run(source.path, from, store, members));
+        return write(
+            (store, members, unused) -> {
+              var copy = EtcdImport.run(source.path, from, store, members);
+              await(digest);
+              return copy;
+            });
+      } catch (IOException | RuntimeException e) {
+        await(digest);
+        throw e;
       }
+    }
+  }
+
+  private static void await(Pipeline digest) throws IOException {
+    try {
+      digest.await();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private static void checkDigest(OpenFile file) {
+    try {
+      SnapshotDigest.check(file, file.content());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -2,14 +2,16 @@ package dev.keelson.storage.mvcc;
 
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Invariant;
+import dev.keelson.storage.mvcc.engine.BulkLoad;
 import java.util.BitSet;
 import java.util.Optional;
 
 /**
  * Fills a new store with the history of another one. Each change keeps its revision, and each
- * version its number. Nothing else uses the store until {@link #finish}. Confined to one thread.
+ * version its number. Nothing else uses the store until {@link #finish}, and without that call it
+ * must be discarded. Confined to one thread.
  */
-public final class HistoryImport {
+public final class HistoryImport implements AutoCloseable {
   /**
    * Changes that wait in memory, few so that collections find little alive. A larger revision
    * spills.
@@ -26,16 +28,18 @@ public final class HistoryImport {
 
   private final MvccStore store;
   private final PendingBatch batch;
+  private final BulkLoad load;
 
   /** The main revision of the newest change. */
   private long newest;
 
-  HistoryImport(MvccStore store, PendingBatch batch) {
+  HistoryImport(MvccStore store, PendingBatch batch, BulkLoad load) {
     if (store.storedBytes() > 0) {
       seen.set(0, seen.size()); // any key may be there
     }
     this.store = store;
     this.batch = batch;
+    this.load = load;
     this.newest = batch.revision();
   }
 
@@ -64,14 +68,14 @@ public final class HistoryImport {
   private void begin(long main) {
     if (main == newest) {
       if (batch.isSpillDue()) {
-        store.spill();
+        store.spill(load::write);
       }
       return;
     }
     Invariant.check(main > newest, "revision %d is imported after %d", main, newest);
     batch.advanceTo(newest);
     if (batch.bytes() > MAX_PENDING_BYTES) {
-      store.commitBatch(store.applied());
+      store.commitBatch(store.applied(), load::write);
     }
     batch.advanceTo(main - 1);
     newest = main;
@@ -92,10 +96,17 @@ public final class HistoryImport {
         newest,
         compactRevision);
     batch.advanceTo(revision);
+    store.commitBatch(store.applied(), load::write);
+    load.finish();
     if (compactRevision > 0) {
       batch.compactTo(compactRevision);
       store.compactor().beginImported(compactRevision);
     }
     store.commitBatch(store.applied());
+  }
+
+  @Override
+  public void close() {
+    load.close();
   }
 }

@@ -3,6 +3,7 @@ package dev.keelson.storage.mvcc;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Invariant;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.storage.mvcc.engine.EngineBatch;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import dev.keelson.storage.mvcc.engine.EngineFile;
 import dev.keelson.storage.mvcc.engine.EngineReader;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class MvccStore implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MvccStore.class);
 
-  private final Runnable spill = this::spill;
+  private final Runnable spill;
   private final KvEngine engine;
   private final MvccConfig config;
   private final LatestCache cache;
@@ -53,6 +54,7 @@ public final class MvccStore implements AutoCloseable {
 
   private MvccStore(KvEngine engine, MvccConfig config, StoreState state) {
     this.engine = engine;
+    this.spill = () -> spill(engine::write);
     this.config = config;
     this.cache = new LatestCache(config.cacheBytes(), config.offHeapCache(), state.revision());
     var creations = new CreationLog(state.revision(), config.creationLogBytes());
@@ -145,10 +147,10 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /** Writes the batch's changes of keys to the engine, without making them visible. */
-  void spill() {
+  void spill(Consumer<EngineBatch> write) {
     synchronized (publishing) {
       unfinished = true;
-      engine.write(batch.sealSpill());
+      write.accept(batch.sealSpill());
       batch.updateCache();
     }
     batch.spilled();
@@ -166,7 +168,7 @@ public final class MvccStore implements AutoCloseable {
 
   /** Begins to add the history of another store to this one, which nothing else uses yet. */
   public HistoryImport importHistory() {
-    return new HistoryImport(this, batch);
+    return new HistoryImport(this, batch, engine.bulkLoad());
   }
 
   /** The size of the commands since the last batch, spilled or not. Apply thread only. */
@@ -305,6 +307,10 @@ public final class MvccStore implements AutoCloseable {
    *     before the call: those changes are too many, and must be read from a view
    */
   public List<AppliedChange> commitBatch(LogPosition position) {
+    return commitBatch(position, engine::write);
+  }
+
+  List<AppliedChange> commitBatch(LogPosition position, Consumer<EngineBatch> write) {
     Invariant.check(
         position.index() >= applied.index() && position.term() >= applied.term(),
         "the applied position cannot move from %s to %s",
@@ -313,7 +319,7 @@ public final class MvccStore implements AutoCloseable {
     long compactedBefore = compactRevision();
     var written = batch.state(position);
     synchronized (publishing) {
-      engine.write(batch.seal(position));
+      write.accept(batch.seal(position));
       batch.updateCache();
       publish(written);
       unfinished = false;

@@ -97,17 +97,40 @@ public final class StoreContent {
 
   /** The same from a revision on; complete only from {@link #completeFromRevision} on (C5). */
   public <E extends Exception> void forEachChange(long first, ChangeVisitor<E> visitor) throws E {
-    var batch = new ArrayList<Entry>();
-    byte[] from = KeyCodec.changeKey(first, 0);
-    while (read(from, batch)) {
-      for (var entry : batch) {
+    for (var batch = read(KeyCodec.changeKey(first, 0)); !batch.isEmpty(); batch = after(batch)) {
+      batch.visit(visitor);
+    }
+  }
+
+  /** As {@link #forEachChange}, in batches of about a mebibyte that another thread may visit. */
+  public void forEachChangeBatch(Consumer<ChangeBatch> consumer) {
+    for (var batch = read(EVERYTHING); !batch.isEmpty(); batch = after(batch)) {
+      consumer.accept(batch);
+    }
+  }
+
+  /** Consecutive changes in memory. */
+  public static final class ChangeBatch {
+    private final List<Entry> entries = new ArrayList<>();
+
+    private ChangeBatch() {}
+
+    private boolean isEmpty() {
+      return entries.isEmpty();
+    }
+
+    public <E extends Exception> void visit(ChangeVisitor<E> visitor) throws E {
+      for (var entry : entries) {
         visitor.change(
             new Revision(KeyCodec.changeMain(entry.key), KeyCodec.changeSub(entry.key)),
             ChangeCodec.isDelete(entry.value),
             ChangeCodec.wire(entry.value));
       }
-      from = ScanBounds.after(Bytes.wrap(batch.getLast().key)).toArray();
     }
+  }
+
+  private ChangeBatch after(ChangeBatch batch) {
+    return read(ScanBounds.after(Bytes.wrap(batch.entries.getLast().key)).toArray());
   }
 
   /** Visits the sizes of the same changes in the same order, without loading them. */
@@ -121,20 +144,20 @@ public final class StoreContent {
   }
 
   /**
-   * Reads the next changes; false if there are none. A visitor may take hours over them: an open
-   * iterator would keep memtables and files of the engine for so long.
+   * Reads the next changes, if there are any. A visitor may take hours over them: an open iterator
+   * would keep memtables and files of the engine for so long.
    */
-  private boolean read(byte[] from, List<Entry> batch) {
-    batch.clear();
+  private ChangeBatch read(byte[] from) {
+    var batch = new ChangeBatch();
     int bytes = 0;
     try (var entries = reader.scan(Family.CHANGES, from, end())) {
       while (bytes < BATCH_BYTES && entries.next()) {
         var entry = new Entry(entries.key(), entries.value());
-        batch.add(entry);
+        batch.entries.add(entry);
         bytes += ReadMemory.BYTES_PER_KEY + entry.value.length;
       }
     }
-    return !batch.isEmpty();
+    return batch;
   }
 
   /** A read-only store may hold spilled changes after the newest revision. */

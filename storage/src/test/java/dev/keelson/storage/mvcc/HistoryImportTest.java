@@ -27,7 +27,7 @@ class HistoryImportTest {
   static Stream<Arguments> runs() {
     return LongStream.range(0, 24)
         .boxed()
-        .map(seed -> Arguments.of(seed, seed % 6 == 0 ? TestEngines.ROCKS : TestEngines.MEMORY));
+        .map(seed -> Arguments.of(seed, seed % 3 == 0 ? TestEngines.ROCKS : TestEngines.MEMORY));
   }
 
   @ParameterizedTest(name = "seed {0} on {1}")
@@ -64,8 +64,8 @@ class HistoryImportTest {
 
   private static MvccStore copy(StoreRun run, KvEngine engine) {
     var copy = MvccStore.open(engine, StoreRun.CONFIG);
-    var history = copy.importHistory();
-    try (var view = run.store.openView();
+    try (var history = copy.importHistory();
+        var view = run.store.openView();
         var changes = new ChangeLog(view.reader(), 0, Long.MAX_VALUE)) {
       for (var next = changes.next(); next.isPresent(); next = changes.next()) {
         switch (next.get()) {

@@ -86,14 +86,15 @@ public final class EtcdImport {
           "%s: revision %d is too large: no higher revisions are available"
               .formatted(name, revision));
     }
-    var history = into.importHistory();
     var order = new HistoryOrder(name, revision);
-    from.changes(
-        change -> {
-          order.check(change);
-          copy(change, history);
-        });
-    history.finish(revision, from.compactedRevision());
+    try (var history = into.importHistory()) {
+      from.changes(
+          change -> {
+            order.check(change);
+            copy(change, history);
+          });
+      history.finish(revision, from.compactedRevision());
+    }
   }
 
   private static void copy(StoredChange change, HistoryImport history) {

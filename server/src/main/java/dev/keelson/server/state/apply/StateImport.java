@@ -7,6 +7,7 @@ import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.timeline.RestoredState;
 import dev.keelson.api.timeline.TimelineInfo;
+import dev.keelson.machine.work.Pipeline;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.version.FeatureLevel;
@@ -98,7 +99,9 @@ public final class StateImport {
   public void raiseRevision(long by) {
     store.commitBatch(store.applied());
     long raised = store.revision() + by;
-    store.importHistory().finish(raised, raised);
+    try (var history = store.importHistory()) {
+      history.finish(raised, raised);
+    }
   }
 
   /**
@@ -128,20 +131,26 @@ public final class StateImport {
   }
 
   private RestoredState restoredState() {
-    try (var view = store.openView()) {
+    try (var view = store.openView();
+        var hashing = new Pipeline("keelson-hash")) {
       var content = view.content();
       var hash =
           Hashing.murmur3_128()
               .newHasher()
               .putLong(content.contentHash())
               .putLong(content.compactRevision());
-      content.forEachChange(
-          (at, delete, keyValue) -> {
-            // A deletion that was compacted is invisible, whether or not the source still had it.
-            if (!delete || at.main() > content.compactRevision()) {
-              hash.putLong(at.main()).putBoolean(delete).putBytes(keyValue);
-            }
-          });
+      content.forEachChangeBatch(
+          changes ->
+              hashing.add(
+                  () ->
+                      changes.visit(
+                          (at, delete, keyValue) -> {
+                            // A compacted deletion is invisible, whether or not the source had it.
+                            if (!delete || at.main() > content.compactRevision()) {
+                              hash.putLong(at.main()).putBoolean(delete).putBytes(keyValue);
+                            }
+                          })));
+      hashing.await();
       return RestoredState.newBuilder()
           .setRevision(content.revision())
           .setHash(hash.hash().asLong())

@@ -14,6 +14,11 @@ public interface KvEngine extends EngineReader, AutoCloseable {
   /** Applies the batch: visible at once, durable after a later flush. */
   void write(EngineBatch batch);
 
+  /** Begins faster writes, for an import. The caller closes the result before this engine. */
+  default BulkLoad bulkLoad() {
+    return this::write;
+  }
+
   EngineSnapshot snapshot();
 
   /** Whether it was opened for reading only, so that writes fail. */

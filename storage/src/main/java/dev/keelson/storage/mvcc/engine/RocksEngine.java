@@ -283,6 +283,11 @@ public final class RocksEngine implements KvEngine {
     }
   }
 
+  @Override
+  public BulkLoad bulkLoad() {
+    return new RocksBulkLoad(this, resources);
+  }
+
   /** By default, RocksDB counts each key comparison for a report that nothing reads. Per thread. */
   void stopCounting() {
     db.setPerfLevel(PerfLevel.DISABLE);

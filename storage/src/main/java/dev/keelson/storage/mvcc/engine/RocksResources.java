@@ -49,7 +49,7 @@ final class RocksResources implements AutoCloseable {
   // A merge needs free disk space for its output until it deletes its input.
   private static final long MAX_COMPACTION_BYTES = 512L << 20;
   // A few deletes of old values are merged with all files between them, up to three of this size.
-  private static final long VALUE_FILE_BYTES = 32L << 20;
+  static final long VALUE_FILE_BYTES = 32L << 20;
 
   // Flushes and compactions write to the disk in steps of this size. A sync of the WAL would
   // otherwise wait while a whole file of 64 MiB is written at once.

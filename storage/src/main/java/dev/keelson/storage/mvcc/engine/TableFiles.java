@@ -43,7 +43,13 @@ public final class TableFiles {
       try (var options = new Options();
           var reader = new SstFileReader(options)) {
         reader.open(directory.resolve(name).toString());
-        families.put(name, new String(reader.getTableProperties().getColumnFamilyName(), UTF_8));
+        byte[] family = reader.getTableProperties().getColumnFamilyName();
+        // The files of a bulk load name no family.
+        families.put(
+            name,
+            family == null || family.length == 0
+                ? Family.CHANGES.engineName()
+                : new String(family, UTF_8));
         reader.verifyChecksum();
       } catch (RocksDBException e) {
         errors.put(name, String.valueOf(e.getMessage()));

@@ -1,0 +1,115 @@
+package dev.keelson.storage.mvcc.engine;
+
+import dev.keelson.machine.work.Pipeline;
+import dev.keelson.raft.Invariant;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileWriter;
+
+/**
+ * Writes values directly into table files of the last level ("keelson-tables"), so that they pass
+ * through no memtable and need no merge. The indexes are not sorted, and take the usual path.
+ */
+final class RocksBulkLoad implements BulkLoad, EngineBatch.Visitor {
+  private final RocksEngine engine;
+  private final Path file;
+  private final Options options;
+  private final EnvOptions environment = new EnvOptions();
+  private final Pipeline tables = new Pipeline("keelson-tables");
+  private final EngineBatch others = new EngineBatch();
+  private List<Map.Entry<byte[], byte[]>> values = new ArrayList<>();
+
+  /** Used by the pipeline's thread. */
+  private @Nullable SstFileWriter table;
+
+  RocksBulkLoad(RocksEngine engine, RocksResources resources) {
+    this.engine = engine;
+    this.file = resources.directory().path().resolve("values.import");
+    this.options = new Options(resources.options(), resources.familyOptions(Family.CHANGES));
+  }
+
+  @Override
+  public void write(EngineBatch batch) {
+    batch.forEach(this);
+    var written = values;
+    values = new ArrayList<>();
+    if (!written.isEmpty()) {
+      tables.add(() -> append(written));
+    }
+    engine.write(others);
+    others.clear();
+  }
+
+  @Override
+  public void put(Family family, byte[] key, byte[] value) {
+    if (family == Family.CHANGES) {
+      values.add(Map.entry(key, value));
+    } else {
+      others.put(family, key, value);
+    }
+  }
+
+  @Override
+  public void delete(Family family, byte[] key) {
+    Invariant.check(family != Family.CHANGES, "a bulk load cannot delete a value");
+    others.delete(family, key);
+  }
+
+  private void append(List<Map.Entry<byte[], byte[]>> entries) {
+    try {
+      if (table == null) {
+        table = new SstFileWriter(environment, options);
+        table.open(file.toString());
+      }
+      for (var entry : entries) {
+        table.put(entry.getKey(), entry.getValue());
+      }
+      if (table.fileSize() >= RocksResources.VALUE_FILE_BYTES) {
+        ingest();
+      }
+    } catch (RocksDBException e) {
+      throw engine.failure("write", e);
+    }
+  }
+
+  private void ingest() {
+    if (table == null) {
+      return;
+    }
+    try (var full = table;
+        var ingestion = new IngestExternalFileOptions()) {
+      table = null;
+      full.finish();
+      // For older snapshots, a file would get a sequence number, and be rewritten to drop it.
+      ingestion.setMoveFiles(true).setSnapshotConsistency(false);
+      engine
+          .db()
+          .ingestExternalFile(engine.handle(Family.CHANGES), List.of(file.toString()), ingestion);
+    } catch (RocksDBException e) {
+      throw engine.failure("write", e);
+    }
+  }
+
+  @Override
+  public void finish() {
+    tables.add(this::ingest);
+    tables.await();
+  }
+
+  @Override
+  public void close() {
+    tables.close();
+    if (table != null) {
+      table.close();
+    }
+    options.close();
+    environment.close();
+  }
+}
