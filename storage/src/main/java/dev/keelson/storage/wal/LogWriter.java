@@ -182,7 +182,7 @@ final class LogWriter implements AutoCloseable {
   private void delete(SegmentName segment) throws IOException {
     Path path = directory.resolve(segment.fileName());
     if (disk.exists(path)) {
-      disk.delete(path);
+      source.delete(path);
     }
   }
 

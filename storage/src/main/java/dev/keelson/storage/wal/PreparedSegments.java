@@ -7,6 +7,8 @@ import dev.keelson.machine.work.Worker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,16 +18,19 @@ import org.slf4j.LoggerFactory;
 /**
  * Prepares the next segment's file with zeros while the present one is being written, so that no
  * sync of the log waits for the file system to allocate. Works in small steps with a sync each: a
- * sync of the writer meets one of them at most.
+ * sync of the writer meets one of them at most. Also closes deleted segments, because freeing the
+ * pages and blocks of one takes the kernel 20 to 40 ms.
  */
 final class PreparedSegments implements SegmentSource, Round {
   private static final Logger LOG = LoggerFactory.getLogger(PreparedSegments.class);
+  private static final int MAX_DELETED = 4;
 
   private final Disk disk;
   private final Path directory;
   private final WalConfig config;
   private final SegmentsOnDemand onDemand;
   private final AtomicReference<@Nullable Blank> ready = new AtomicReference<>();
+  private final BlockingQueue<DiskFile> deleted = new ArrayBlockingQueue<>(MAX_DELETED);
   private final Consumer<Throwable> failed;
   private final Worker worker;
   private volatile boolean wanted;
@@ -72,7 +77,40 @@ final class PreparedSegments implements SegmentSource, Round {
   }
 
   @Override
+  public void delete(Path segment) throws IOException {
+    var file = started ? openIfReadable(segment) : null;
+    try {
+      disk.delete(segment);
+    } finally {
+      if (file != null && deleted.offer(file)) {
+        worker.wake();
+      } else if (file != null) {
+        file.close();
+      }
+    }
+  }
+
+  private @Nullable DiskFile openIfReadable(Path segment) {
+    try {
+      return disk.open(segment, Disk.Mode.READ);
+    } catch (IOException e) {
+      return null;
+    }
+  }
+
+  private void closeDeleted() {
+    for (var file = deleted.poll(); file != null; file = deleted.poll()) {
+      try {
+        file.close();
+      } catch (IOException e) {
+        LOG.warn("failed to close a deleted WAL segment: error={}", e.toString());
+      }
+    }
+  }
+
+  @Override
   public long run() {
+    closeDeleted();
     if (wanted) {
       prepare(directory.resolve("prepared-" + prepared++ + TEMPORARY_SUFFIX));
       wanted = false;
@@ -82,7 +120,7 @@ final class PreparedSegments implements SegmentSource, Round {
 
   @Override
   public boolean hasWork() {
-    return wanted;
+    return wanted || !deleted.isEmpty();
   }
 
   private void prepare(Path path) {
@@ -124,6 +162,7 @@ final class PreparedSegments implements SegmentSource, Round {
   public void close() throws IOException {
     stopped = true;
     worker.close();
+    closeDeleted();
     Blank unused = ready.getAndSet(null);
     if (unused != null) {
       unused.file().close();

@@ -4,7 +4,7 @@ import dev.keelson.machine.disk.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Provides the files of new segments, created on demand or in advance. */
+/** Provides the files of new segments, created on demand or in advance, and deletes old ones. */
 interface SegmentSource extends AutoCloseable {
   /** The suffix of files that are not part of the log yet; those of an earlier run are deleted. */
   String TEMPORARY_SUFFIX = ".tmp";
@@ -17,6 +17,9 @@ interface SegmentSource extends AutoCloseable {
 
   /** The present segment is half full: the next one will be needed soon. */
   void expectDemand();
+
+  /** Deletes a segment. Its disk space may become free a little later. */
+  void delete(Path segment) throws IOException;
 
   /** Stops preparing files. */
   @Override

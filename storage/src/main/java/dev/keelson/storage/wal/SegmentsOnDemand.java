@@ -23,5 +23,10 @@ final class SegmentsOnDemand implements SegmentSource {
   public void expectDemand() {}
 
   @Override
+  public void delete(Path segment) throws IOException {
+    disk.delete(segment);
+  }
+
+  @Override
   public void close() {}
 }
