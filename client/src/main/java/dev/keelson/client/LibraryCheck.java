@@ -1,9 +1,20 @@
 package dev.keelson.client;
 
+import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.client.Transport.KeepAlive;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.LoadBalancerRegistry;
+import io.grpc.Metadata;
 import io.grpc.NameResolverRegistry;
+import io.grpc.Status;
 import java.security.CodeSource;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Finds libraries on the class path with which no call can work. It tries them instead of comparing
@@ -13,6 +24,13 @@ final class LibraryCheck {
   private static final String REMEDY =
       " Depend on keelson-client-shaded instead of keelson-client, or import the BOM"
           + " dev.keelson:keelson-bom.";
+
+  private static final String NETTY = "io.grpc.netty.NegotiationType";
+  private static final String CORE = "io.grpc.internal.GrpcUtil";
+  private static final String API = "io.grpc.Status";
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private static volatile boolean hasConnected;
 
   private LibraryCheck() {}
 
@@ -30,10 +48,48 @@ final class LibraryCheck {
     try {
       Class.forName("io.grpc.netty.NettyClientTransport");
       requireProviders();
+      if (!hasConnected && hasMixedVersions()) {
+        tryToConnect();
+        hasConnected = true;
+      }
     } catch (ClassNotFoundException e) {
-      // A gRPC release may rename the class.
+      // A gRPC release may rename a class.
     } catch (LinkageError e) {
       throw new IllegalStateException(conflict(), e);
+    }
+  }
+
+  private static boolean hasMixedVersions() throws ClassNotFoundException {
+    var versions = new HashSet<String>();
+    for (String name : List.of(NETTY, CORE, API)) {
+      versions.add(String.valueOf(load(name).getPackage().getImplementationVersion()));
+    }
+    return versions.size() > 1;
+  }
+
+  /** Much of gRPC is linked only when it connects. No process can listen on port 0. */
+  private static void tryToConnect() {
+    try (var transport = new NettyTransport(null)) {
+      var channel = transport.connect("127.0.0.1:0", new KeepAlive(TIMEOUT, TIMEOUT));
+      try {
+        var closed = new CompletableFuture<Status>();
+        channel
+            .newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT)
+            .start(
+                new ClientCall.Listener<>() {
+                  @Override
+                  public void onClose(Status status, Metadata trailers) {
+                    closed.complete(status);
+                  }
+                },
+                new Metadata());
+        var status = closed.completeOnTimeout(Status.OK, TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        if (status.join().getCause() instanceof LinkageError error) {
+          throw error;
+        }
+      } finally {
+        channel.shutdownNow();
+      }
     }
   }
 
@@ -57,18 +113,17 @@ final class LibraryCheck {
   static String conflict() {
     return ("the class path has incompatible gRPC or Netty libraries: grpc-netty is in %s,"
             + " grpc-core in %s, and grpc-api in %s.%s")
-        .formatted(
-            location("io.grpc.netty.NegotiationType"),
-            location("io.grpc.internal.GrpcUtil"),
-            location("io.grpc.Status"),
-            REMEDY);
+        .formatted(location(NETTY), location(CORE), location(API), REMEDY);
+  }
+
+  private static Class<?> load(String className) throws ClassNotFoundException {
+    return Class.forName(className, false, LibraryCheck.class.getClassLoader());
   }
 
   /** The file name of a jar usually has its version. */
   private static String location(String className) {
     try {
-      Class<?> type = Class.forName(className, false, LibraryCheck.class.getClassLoader());
-      CodeSource source = type.getProtectionDomain().getCodeSource();
+      CodeSource source = load(className).getProtectionDomain().getCodeSource();
       return String.valueOf(source == null ? null : source.getLocation())
           .replaceFirst(".*/(?=[^/]+\\.jar)", "");
     } catch (ClassNotFoundException | LinkageError e) {
