@@ -233,16 +233,25 @@ final class StreamChoice {
     return end.saved.head().getRecipientsId() == Parts.idOf(context.recipients());
   }
 
-  /** Empty after a change of keys: the new keys alone must be able to restore what follows. */
+  /**
+   * Empty after a change of keys: the new keys alone must be able to restore what follows. A stream
+   * that still lacks its backup is continued too. Its writer may be a cluster on the original of
+   * these disks, which notices only files in its own stream.
+   */
   private Optional<ChangeStream> resume(Timeline timeline) throws IOException {
     var saved = endsOf(timeline);
     keepEncryptionOf(timeline);
     var previous = lastHeadOf(timeline);
+    long completeFrom = context.store().read(StoreContent::completeFromRevision);
     return saved.reversed().stream()
-        .filter(end -> !end.stream.backups().isEmpty())
+        .filter(end -> !end.stream.backups().isEmpty() && end.saved.revision() + 1 >= completeFrom)
         .findFirst()
+        .or(() -> Optional.of(saved.getLast()))
         .filter(end -> hasSameKeys(end) && !(end.stream.place() instanceof BackupFolder))
-        .filter(end -> end.stream.backups().getLast().encrypted() != context.recipients().isEmpty())
+        .filter(
+            end ->
+                end.stream.backups().isEmpty()
+                    || end.stream.backups().getLast().encrypted() != context.recipients().isEmpty())
         .map(
             end ->
                 new ChangeStream(

@@ -162,12 +162,22 @@ final class FaultyLocation {
     try (var place = withKeys.get();
         var saved = RestoreSearch.openStream(opener(place), member.backups.stream());
         var view = member.store.openView()) {
-      return saved.skippedBackup().isEmpty()
+      return (saved.skippedBackup().isEmpty() || (mayWarn && usesTheSameRevision(saved)))
           && saved.revision() == view.revision()
           && (mayWarn || saved.warnings().stream().allMatch(Problem::harmless));
     } catch (IOException e) {
       return false;
     }
+  }
+
+  /** After the clock was set back, the last of several backups of a revision is not tried first. */
+  private static boolean usesTheSameRevision(SavedStore saved) {
+    return saved.warnings().stream()
+            .flatMap(problem -> BackupFile.of(problem.file()).stream())
+            .map(BackupFile::revision)
+            .distinct()
+            .count()
+        == 1;
   }
 
   private OpenBackup.Opener opener(BackupPlace place) {
