@@ -90,7 +90,8 @@ public final class LeasedKey implements AutoCloseable {
    * it. If the lease is lost, the value is used for the next registration. A value that the store
    * refuses, now or at that registration, is discarded, and the key keeps the last accepted value.
    *
-   * <p>Waits for a concurrent update or registration first, even if the thread is interrupted.
+   * <p>Waits for a concurrent update or registration first, even if the thread is interrupted. Has
+   * no effect after {@link #close}.
    *
    * @throws KeelsonException on a timeout or an interrupt. The value may have been written, and is
    *     used for the next registration in either case

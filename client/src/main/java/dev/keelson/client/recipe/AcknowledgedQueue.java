@@ -14,9 +14,11 @@ import dev.keelson.client.Kv;
 import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
+import dev.keelson.client.UnavailableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A distributed FIFO queue that keeps each element until a consumer acknowledges it. This class is
@@ -117,20 +119,30 @@ public final class AcknowledgedQueue<T> {
 
   /**
    * Returns an operation that adds an element as part of a {@link Txn}, also in {@link
-   * Ownership#run} and {@link Delivery#acknowledge(Txn)}. This call only reads. It determines the
-   * element's place in the queue, so execute the operation soon, on a client with the same
-   * namespace.
+   * Ownership#run} and {@link Delivery#acknowledge(Txn)}. This call reads from the cluster to
+   * determine the element's place in the queue, so execute the operation soon. An interrupt does
+   * not cancel the call. A client with another namespace would write the element outside this
+   * queue.
    *
    * <p>Executing the operation twice can deliver the element twice. Give the transaction a
    * condition that its own writes make false. You can then repeat it after an {@link
    * dev.keelson.client.IndefiniteException}.
    *
-   * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt
+   * @throws dev.keelson.client.UnavailableException on a timeout
    */
   public Put prepareAdd(T element) {
     Bytes value = codec.encode(element);
-    return Put.of(
-        ElementId.nextKey(kv, keys.elements(), claims.readingElements, claims.lastPrepared), value);
+    Supplier<Bytes> key =
+        () -> ElementId.nextKey(kv, keys.elements(), claims.readingElements, claims.lastPrepared);
+    try {
+      return Put.of(key.get(), value);
+    } catch (UnavailableException e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      // Only after an interrupt, because another thread loses the trace parent.
+      return Put.of(claims.client.coordination().uninterruptibly(key), value);
+    }
   }
 
   private Bytes nextKey() {
@@ -233,6 +245,8 @@ public final class AcknowledgedQueue<T> {
    *
    * @return {@code false} if the entry has been changed or removed since it was listed
    * @throws IllegalArgumentException if the entry is from neither list
+   * @throws dev.keelson.client.InvalidRequestException if the entry is too close to the request
+   *     size limit to be moved. Add its element again and delete its key instead
    * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt; see {@link Kv} for
    *     the outcome
    */

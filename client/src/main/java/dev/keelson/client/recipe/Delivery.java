@@ -3,11 +3,14 @@ package dev.keelson.client.recipe;
 import static java.util.Objects.requireNonNull;
 
 import dev.keelson.client.Claim;
+import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An element of an {@link AcknowledgedQueue} that this process has claimed. This class is
@@ -16,11 +19,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * @param <T> the type of the element
  */
 public final class Delivery<T> implements AutoCloseable {
+  /** Ends a caller's loop that repeats an acknowledgement until its outcome is known. */
+  static final int MAX_REPEATS = 10;
+
   private final Settlement settlement;
   private final Claim claim;
   private final RetryPolicy policy;
   private final T element;
   private final AtomicBoolean closed = new AtomicBoolean();
+
+  /** Guards the fields below during an acknowledgement. */
+  private final ReentrantLock acknowledging = new ReentrantLock();
+
+  private @Nullable IndefiniteException unknownOutcome;
+  private int repeats;
 
   Delivery(Settlement settlement, RetryPolicy policy, T element) {
     this.settlement = settlement;
@@ -74,12 +86,33 @@ public final class Delivery<T> implements AutoCloseable {
    * @throws dev.keelson.client.OwnershipLostException if the claim has been lost or closed, in
    *     which case nothing was executed
    * @throws dev.keelson.client.IndefiniteException if the outcome is unknown; the element is then
-   *     delivered again unless the transaction was executed
+   *     delivered again unless the transaction was executed. Do not repeat the call, which would
+   *     execute nothing and throw the same exception
+   * @throws IllegalStateException after ten such repeats
    * @throws dev.keelson.client.KeelsonException on a timeout; see {@link dev.keelson.client.Kv} for
    *     the outcome
    */
   public TxnResult acknowledge(Txn transaction) {
     requireNonNull(transaction, "transaction");
+    acknowledging.lock();
+    try {
+      if (unknownOutcome == null) {
+        return remove(transaction);
+      }
+      if (++repeats > MAX_REPEATS) {
+        throw new IllegalStateException(
+            "repeating an acknowledgement cannot determine its outcome", unknownOutcome);
+      }
+      throw unknownOutcome;
+    } catch (IndefiniteException e) {
+      unknownOutcome = e;
+      throw e;
+    } finally {
+      acknowledging.unlock();
+    }
+  }
+
+  private TxnResult remove(Txn transaction) {
     if (closed.get()) {
       throw new OwnershipLostException(
           "the delivery of " + settlement.held().element().key() + " is closed");
@@ -106,6 +139,8 @@ public final class Delivery<T> implements AutoCloseable {
   /**
    * As {@link #close}, but moves the element to {@link AcknowledgedQueue#failed} immediately. An
    * interrupt does not end the wait, and the operation continues in the background after a timeout.
+   * If a permission or a quota prevents the move, the client logs a warning, and the element is
+   * delivered again after a minute.
    */
   public void reject() {
     finish(() -> settlement.setAside(settlement.queue().keys.failed(), "its consumer rejected it"));

@@ -283,8 +283,23 @@ final class QueueClaims {
                 .withTag(keys.leaseTag(lease.id()))
                 .under(keys.reserved());
         Txn move = QueueKeys.move(keys.ifFree(stored).and(key).isAbsent(), stored, key);
-        return send(
-            attempt, loan, lease, move, moved -> adoptReserved(lease, key, stored.value(), moved));
+        try {
+          return send(
+              attempt,
+              loan,
+              lease,
+              move,
+              moved -> adoptReserved(lease, key, stored.value(), moved));
+        } catch (InvalidRequestException e) {
+          // An element that is too large to rename waits until the later ones have made space.
+          if (e instanceof QuotaExceededException) {
+            throw e;
+          }
+          if (candidate.equals(candidates.get(candidates.size() - 1))) {
+            contention.lost(); // the next call offers more candidates
+            throw e;
+          }
+        }
       }
     }
     return Optional.empty();

@@ -1,5 +1,7 @@
 package dev.keelson.client.recipe;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.keelson.api.keys.EscapingLogger;
 import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.Bytes;
@@ -9,8 +11,10 @@ import dev.keelson.client.InvalidRequestException;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.KeyPermission;
 import dev.keelson.client.KeyRange;
+import dev.keelson.client.KeyValue;
 import dev.keelson.client.OverloadedException;
 import dev.keelson.client.Put;
+import dev.keelson.client.QuotaExceededException;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
 import dev.keelson.client.UnavailableException;
@@ -19,7 +23,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.UUID;
 
-/** The ways in which the claim of an element ends. Each is one guarded transaction. */
+/** The ways in which the claim of an element ends. Each ends with one guarded transaction. */
 record Settlement(QueueClaims queue, QueueClaims.Held held) {
   private static final Logger LOG = EscapingLogger.of(AcknowledgedQueue.class);
 
@@ -66,20 +70,40 @@ record Settlement(QueueClaims queue, QueueClaims.Held held) {
   }
 
   void setAside(Bytes prefix, String reason) {
-    Bytes kept = id().withTag(UUID.randomUUID().getLeastSignificantBits()).under(prefix);
-    // An operator may have deleted the element during its delivery.
-    Txn copy = Txn.when(held.element().key()).exists().then(Put.of(kept, held.element().value()));
     try {
-      KeyPermission.write(queue.client, KeyRange.prefix(prefix))
-          .require(() -> remove(Txn.of(copy)));
+      Bytes kept =
+          KeyPermission.write(queue.client, KeyRange.prefix(prefix)).require(() -> moveTo(prefix));
       LOG.log(Level.WARNING, "moved an element to {0}, because {1}", kept, reason);
     } catch (InvalidRequestException | AccessDeniedException e) {
       LOG.log(
           Level.WARNING,
           "failed to move an element to {0}, retrying in a minute: {1}",
-          kept,
+          prefix,
           e.getMessage());
       retryAfter(REFUSED_DELAY);
+    }
+  }
+
+  private Bytes moveTo(Bytes prefix) {
+    KeyValue element = held.element();
+    // An operator may have deleted the element during its delivery.
+    Txn exists = Txn.when(element.key()).exists();
+    try {
+      Bytes kept = id().withTag(UUID.randomUUID().getLeastSignificantBits()).under(prefix);
+      remove(Txn.of(exists.then(Put.of(kept, element.value()))));
+      return kept;
+    } catch (QuotaExceededException e) {
+      throw e;
+    } catch (InvalidRequestException e) {
+      // Near the size limit, only a plain put with a short key fits. A repeat uses the same key.
+      byte[] name = (element.createRevision() + "/" + element.key()).getBytes(UTF_8);
+      Bytes kept =
+          prefix.plus(Long.toHexString(UUID.nameUUIDFromBytes(name).getMostSignificantBits()));
+      if (held.claim().run(exists).succeeded()) {
+        long unused = queue.client.kv().put(kept, element.value());
+      }
+      remove(Txn.of());
+      return kept;
     }
   }
 

@@ -8,6 +8,7 @@ import dev.keelson.client.Codec;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.StoreUnderTest;
 import dev.keelson.client.recipe.AcknowledgedQueue;
+import dev.keelson.client.recipe.DistributedLock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,7 +62,12 @@ class ClientGuideTest {
       selector.close();
       examples.services(client);
       var mail = new AcknowledgedQueue<>(client, "queues/mail", Codec.UTF8);
-      examples.queue(client, () -> await().atMost(ofSeconds(60)).until(mail::size, n -> n == 0));
+      Thread shutdown = examples.queue(KeelsonClient.connect(endpoint));
+      assertThat(Runtime.getRuntime().removeShutdownHook(shutdown)).isTrue();
+      await().atMost(ofSeconds(60)).until(mail::size, n -> n == 0);
+      shutdown.start();
+      shutdown.join();
+      acknowledgeFenced(examples, client, mail);
       examples.pipeline(client);
       assertThat(said)
           .contains("10.0.0.7:8080", "sending welcome", "0 orders, invoice for order 42")
@@ -72,5 +78,19 @@ class ClientGuideTest {
       examples.consume(new AcknowledgedQueue<>(closed, "queues/mail", Codec.UTF8));
       assertThat(said).noneMatch(line -> line.startsWith("will be retried"));
     }
+  }
+
+  private static void acknowledgeFenced(
+      GuideExamples examples, KeelsonClient client, AcknowledgedQueue<String> queue)
+      throws InterruptedException {
+    queue.add("owned");
+    queue.add("lost");
+    try (var owner = new DistributedLock(client, "locks/orders").acquire()) {
+      examples.fencedAcknowledgement(queue, owner);
+      client.kv().delete(owner.key());
+      examples.fencedAcknowledgement(queue, owner);
+    }
+    assertThat(client.kv().get("last-order").orElseThrow().text()).isEqualTo("owned");
+    assertThat(queue.size()).isOne();
   }
 }

@@ -19,11 +19,12 @@ import dev.keelson.client.recipe.AcknowledgedQueue;
 import dev.keelson.client.recipe.DistributedLock;
 import dev.keelson.client.recipe.Election;
 import dev.keelson.client.recipe.LeaderSelector;
+import dev.keelson.client.recipe.Ownership;
 import dev.keelson.client.recipe.ServiceRegistry;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -191,7 +192,7 @@ final class GuideExamples {
     // end
   }
 
-  void queue(KeelsonClient client, Callable<?> untilShutdown) throws Exception {
+  Thread queue(KeelsonClient client) {
     // guide: queue
     var queue =
         new AcknowledgedQueue<>(client, "queues/mail", Codec.UTF8)
@@ -203,16 +204,24 @@ final class GuideExamples {
     for (int i = 0; i < 4; i++) {
       consumers.execute(() -> consume(queue));
     }
-    untilShutdown.call(); // your service runs
-
-    consumers.shutdownNow(); // before you close the client
-    if (!consumers.awaitTermination(30, TimeUnit.SECONDS)) {
-      out.accept("a handler is still running");
-    }
+    var shutdown = new Thread(() -> stop(consumers, client));
+    Runtime.getRuntime().addShutdownHook(shutdown); // runs on SIGTERM
     // end
+    return shutdown;
   }
 
   // guide: consumer
+  void stop(ExecutorService consumers, KeelsonClient client) {
+    consumers.shutdownNow();
+    try (client) {
+      if (!consumers.awaitTermination(20, TimeUnit.SECONDS)) {
+        out.accept("a handler is still running");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   void consume(AcknowledgedQueue<String> queue) {
     try {
       while (true) {
@@ -252,6 +261,18 @@ final class GuideExamples {
     }
     // end
     out.accept(orders.size() + " orders, " + invoices.take().element());
+  }
+
+  void fencedAcknowledgement(AcknowledgedQueue<String> orders, Ownership owner)
+      throws InterruptedException {
+    // guide: acknowledgement
+    try (var order = orders.take()) {
+      Txn fenced = Txn.when(owner.guard()).then(Put.of("last-order", order.element()));
+      if (!order.acknowledge(fenced).succeeded()) {
+        out.accept("the lock is lost, so the order returns to its queue");
+      }
+    }
+    // end
   }
 
   void services(KeelsonClient client) {

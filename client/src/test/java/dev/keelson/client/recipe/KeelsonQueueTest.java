@@ -40,6 +40,20 @@ class KeelsonQueueTest extends QueueContract {
   }
 
   @Test
+  void largestElementDoesNotBlockAFullQueue() throws Exception {
+    var queue = new AcknowledgedQueue<>(root(), "large", Codec.UTF8);
+    String largest = addLargest(root(), "large");
+    queue.add("small");
+    root().quotas().set(Quota.of("large/").withMaxKeys(2));
+
+    try (var delivery = queue.take()) {
+      assertThat(delivery.element()).isEqualTo("small");
+      delivery.acknowledge();
+    }
+    assertThat(queue.take().element()).hasSameSizeAs(largest);
+  }
+
+  @Test
   void waiterOfAFullQueueGetsTheElementOfAClosedClient() throws Exception {
     root().quotas().set(Quota.of("full/").withMaxKeys(1));
     var queue = new AcknowledgedQueue<>(root(), "full", Codec.LONG);

@@ -15,6 +15,9 @@ import dev.keelson.client.CuttingProxy;
 import dev.keelson.client.Deadline;
 import dev.keelson.client.Delete;
 import dev.keelson.client.Get;
+import dev.keelson.client.IndefiniteException;
+import dev.keelson.client.InvalidRequestException;
+import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Put;
 import dev.keelson.client.Releases;
@@ -182,6 +185,81 @@ abstract class QueueContract extends Contract {
 
       assertThat(consumer.get()).isOne();
     }
+  }
+
+  @Test
+  void pipelineStepSurvivesAnInterrupt() throws Exception {
+    var queue = new AcknowledgedQueue<>(client, "q", Codec.LONG, HOUR).withMaxDeliveries(1);
+    var next = new AcknowledgedQueue<>(client, "next", Codec.LONG);
+    queue.add(1L);
+    boolean stillInterrupted;
+    try (var delivery = queue.take()) {
+      Thread.currentThread().interrupt();
+      delivery.acknowledge(Txn.of(next.prepareAdd(2L)));
+    } finally {
+      stillInterrupted = Thread.interrupted();
+    }
+
+    assertThat(stillInterrupted).isTrue();
+    assertThat(queue.failed()).isEmpty();
+    assertThat(next.size()).isOne();
+  }
+
+  @Test
+  void repeatedAcknowledgementOfUnknownOutcomeIsNoDefiniteFailure() throws Exception {
+    var queue = new AcknowledgedQueue<>(root(), "unknown", Codec.LONG);
+    queue.add(1L);
+    try (var proxy = new CuttingProxy(store().endpoints().get(0));
+        var cut = builder().endpoints(proxy.endpoint()).callTimeout(LONG).build()) {
+      var delivery = new AcknowledgedQueue<>(cut, "unknown", Codec.LONG, HOUR).take();
+      proxy.loseAnswers(true);
+      var first = new FutureTask<>(() -> delivery.acknowledge(Txn.of()));
+      Background.start(first);
+      await().atMost(LONG).until(() -> queue.size() == 0);
+      proxy.cut();
+      proxy.loseAnswers(false);
+      assertThatThrownBy(first::get).hasCauseInstanceOf(IndefiniteException.class);
+
+      for (int i = 0; i < Delivery.MAX_REPEATS; i++) {
+        assertThatThrownBy(delivery::acknowledge).isInstanceOf(IndefiniteException.class);
+        delivery.close();
+      }
+      assertThatThrownBy(delivery::acknowledge).isInstanceOf(IllegalStateException.class);
+    }
+  }
+
+  @Test
+  void largestElementCanBeSetAside() throws Exception {
+    var queue = new AcknowledgedQueue<>(client, "q", Codec.UTF8, HOUR).withMaxDeliveries(1);
+    String largest = addLargest(client, "q");
+    queue.take().reject();
+    await().atMost(LONG).until(() -> queue.size() == 0);
+    queue.add(largest);
+    queue.take().close();
+    await().atMost(LONG).until(() -> queue.size() == 0);
+    queue.add(largest);
+    var numbers = new AcknowledgedQueue<>(client, "q", Codec.LONG, HOUR);
+    await().atMost(LONG).until(() -> numbers.take(Duration.ZERO).isEmpty() && queue.size() == 0);
+
+    assertThat(queue.failed()).map(kv -> kv.text().equals(largest)).containsExactly(true, true);
+    assertThat(queue.undecodable()).map(kv -> kv.text().equals(largest)).containsExactly(true);
+  }
+
+  /** Stays a few bytes below the limit, because the header of a request varies in size. */
+  static String addLargest(KeelsonClient client, String name) {
+    var queue = new AcknowledgedQueue<>(client, name, Codec.UTF8);
+    for (int size = 1536 * 1024; size > 1535 * 1024; size -= 32) {
+      try {
+        queue.add("x".repeat(size));
+      } catch (InvalidRequestException e) {
+        continue;
+      }
+      client.kv().run(Delete.prefix(name + "/"));
+      String element = "x".repeat(size - 16);
+      queue.add(element);
+      return element;
+    }
+    throw new AssertionError("no element was accepted");
   }
 
   @Test
