@@ -9,8 +9,6 @@ import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An element of an {@link AcknowledgedQueue} that this process has claimed. This class is
@@ -19,20 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the element
  */
 public final class Delivery<T> implements AutoCloseable {
-  /** Ends a caller's loop that repeats an acknowledgement until its outcome is known. */
-  static final int MAX_REPEATS = 10;
-
   private final Settlement settlement;
   private final Claim claim;
   private final RetryPolicy policy;
   private final T element;
   private final AtomicBoolean closed = new AtomicBoolean();
-
-  /** Guards the fields below during an acknowledgement. */
-  private final ReentrantLock acknowledging = new ReentrantLock();
-
-  private @Nullable IndefiniteException unknownOutcome;
-  private int repeats;
+  private volatile boolean hasUnknownOutcome;
 
   Delivery(Settlement settlement, RetryPolicy policy, T element) {
     this.settlement = settlement;
@@ -84,40 +74,32 @@ public final class Delivery<T> implements AutoCloseable {
    * is still held. An interrupt does not cancel the call.
    *
    * @throws dev.keelson.client.OwnershipLostException if the claim has been lost or closed, in
-   *     which case nothing was executed
+   *     which case this call executed nothing
    * @throws dev.keelson.client.IndefiniteException if the outcome is unknown; the element is then
-   *     delivered again unless the transaction was executed. Do not repeat the call, which would
-   *     execute nothing and throw the same exception
-   * @throws IllegalStateException after ten such repeats
+   *     delivered again unless the transaction was executed. This ends the delivery, so a repeated
+   *     call cannot determine the outcome
    * @throws dev.keelson.client.KeelsonException on a timeout; see {@link dev.keelson.client.Kv} for
    *     the outcome
    */
   public TxnResult acknowledge(Txn transaction) {
     requireNonNull(transaction, "transaction");
-    acknowledging.lock();
-    try {
-      if (unknownOutcome == null) {
-        return remove(transaction);
-      }
-      if (++repeats > MAX_REPEATS) {
-        throw new IllegalStateException(
-            "repeating an acknowledgement cannot determine its outcome", unknownOutcome);
-      }
-      throw unknownOutcome;
-    } catch (IndefiniteException e) {
-      unknownOutcome = e;
-      throw e;
-    } finally {
-      acknowledging.unlock();
+    if (hasUnknownOutcome) {
+      throw new OwnershipLostException(
+          "an earlier acknowledgement of "
+              + settlement.held().element().key()
+              + " has ended its delivery, and may have been executed");
     }
-  }
-
-  private TxnResult remove(Txn transaction) {
     if (closed.get()) {
       throw new OwnershipLostException(
           "the delivery of " + settlement.held().element().key() + " is closed");
     }
-    TxnResult result = settlement.remove(transaction);
+    TxnResult result;
+    try {
+      result = settlement.remove(transaction);
+    } catch (IndefiniteException e) {
+      hasUnknownOutcome = true;
+      throw e;
+    }
     if (result.succeeded()) {
       closed.set(true);
     }

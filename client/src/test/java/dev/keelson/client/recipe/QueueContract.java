@@ -19,6 +19,7 @@ import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.InvalidRequestException;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeyValue;
+import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.Put;
 import dev.keelson.client.Releases;
 import dev.keelson.client.Txn;
@@ -206,7 +207,7 @@ abstract class QueueContract extends Contract {
   }
 
   @Test
-  void repeatedAcknowledgementOfUnknownOutcomeIsNoDefiniteFailure() throws Exception {
+  void repeatedAcknowledgementSaysThatTheFirstMayHaveBeenExecuted() throws Exception {
     var queue = new AcknowledgedQueue<>(root(), "unknown", Codec.LONG);
     queue.add(1L);
     try (var proxy = new CuttingProxy(store().endpoints().get(0));
@@ -220,11 +221,9 @@ abstract class QueueContract extends Contract {
       proxy.loseAnswers(false);
       assertThatThrownBy(first::get).hasCauseInstanceOf(IndefiniteException.class);
 
-      for (int i = 0; i < Delivery.MAX_REPEATS; i++) {
-        assertThatThrownBy(delivery::acknowledge).isInstanceOf(IndefiniteException.class);
-        delivery.close();
-      }
-      assertThatThrownBy(delivery::acknowledge).isInstanceOf(IllegalStateException.class);
+      assertThatThrownBy(delivery::acknowledge)
+          .isInstanceOf(OwnershipLostException.class)
+          .hasMessageContaining("may have been executed");
     }
   }
 
