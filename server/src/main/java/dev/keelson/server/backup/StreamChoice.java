@@ -246,12 +246,8 @@ final class StreamChoice {
     return saved.reversed().stream()
         .filter(end -> !end.stream.backups().isEmpty() && end.saved.revision() + 1 >= completeFrom)
         .findFirst()
-        .or(() -> Optional.of(saved.getLast()))
-        .filter(end -> hasSameKeys(end) && !(end.stream.place() instanceof BackupFolder))
-        .filter(
-            end ->
-                end.stream.backups().isEmpty()
-                    || end.stream.backups().getLast().encrypted() != context.recipients().isEmpty())
+        .filter(this::canContinue)
+        .or(() -> Optional.of(saved.getLast()).filter(this::canContinue))
         .map(
             end ->
                 new ChangeStream(
@@ -261,6 +257,13 @@ final class StreamChoice {
                     end.stream.changes().getLast().number(),
                     previous,
                     end.saved.head()));
+  }
+
+  private boolean canContinue(End end) {
+    var backups = end.stream.backups();
+    return hasSameKeys(end)
+        && !(end.stream.place() instanceof BackupFolder)
+        && (backups.isEmpty() || backups.getLast().encrypted() != context.recipients().isEmpty());
   }
 
   private ChangeStream beginStream(Timeline timeline) throws IOException {

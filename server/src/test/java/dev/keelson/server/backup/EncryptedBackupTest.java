@@ -126,6 +126,22 @@ class EncryptedBackupTest {
   }
 
   @Test
+  void aStreamOfNewKeysIsContinuedAlthoughItLacksItsBackup() throws IOException {
+    write(member(11, key.recipients()), "a");
+    var second = member(12, other.recipients(), "a");
+    write(second, "b");
+    var backups = BackupFile.list(new BackupDirectory(new PosixDisk(), second.directory));
+    Files.delete(second.directory.resolve(backups.lastKey().name()));
+
+    write(member(13, other.recipients(), "a", "b"), "c");
+
+    assertThat(second.files(ChangesFile.PREFIX))
+        .map(name -> ChangesFile.of(name).orElseThrow().stream())
+        .containsOnly(backups.firstKey().stream(), backups.lastKey().stream());
+    assertThat(restore(other.identities())).containsExactly("a", "b", "c");
+  }
+
+  @Test
   void aModifiedOrTruncatedBackupIsRefused() throws IOException {
     var member = member(11, key.recipients());
     write(member, "a".repeat(200_000));
