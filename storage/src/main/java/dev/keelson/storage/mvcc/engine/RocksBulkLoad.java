@@ -1,7 +1,9 @@
 package dev.keelson.storage.mvcc.engine;
 
+import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.work.Pipeline;
 import dev.keelson.raft.Invariant;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,17 +85,33 @@ final class RocksBulkLoad implements BulkLoad, EngineBatch.Visitor {
     if (table == null) {
       return;
     }
-    try (var full = table;
-        var ingestion = new IngestExternalFileOptions()) {
+    try (var full = table) {
       table = null;
       full.finish();
-      // For older snapshots, a file would get a sequence number, and be rewritten to drop it.
-      ingestion.setMoveFiles(true).setSnapshotConsistency(false);
-      engine
-          .db()
-          .ingestExternalFile(engine.handle(Family.CHANGES), List.of(file.toString()), ingestion);
+      linkOrCopy();
     } catch (RocksDBException e) {
       throw engine.failure("write", e);
+    } catch (IOException e) {
+      throw new EngineException("failed to delete an imported table: " + e, e);
+    }
+  }
+
+  /** RocksDB does not fall back to a copy after the EPERM of a file system without links. */
+  private void linkOrCopy() throws RocksDBException, IOException {
+    var family = engine.handle(Family.CHANGES);
+    var files = List.of(file.toString());
+    try (var ingestion = new IngestExternalFileOptions()) {
+      // For older snapshots, a file would get a sequence number, and be rewritten to drop it.
+      ingestion.setSnapshotConsistency(false);
+      try {
+        engine.db().ingestExternalFile(family, files, ingestion.setMoveFiles(true));
+      } catch (RocksDBException e) {
+        if (!RocksErrors.isLinkError(e)) {
+          throw e;
+        }
+        engine.db().ingestExternalFile(family, files, ingestion.setMoveFiles(false));
+        new PosixDisk().delete(file);
+      }
     }
   }
 

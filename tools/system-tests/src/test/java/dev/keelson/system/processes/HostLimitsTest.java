@@ -58,6 +58,15 @@ class HostLimitsTest {
           flush(cluster.member(0));
           assertSave(cluster.member(0), "REFUSE_OPTIONAL_CALLS=1 NO_DIRECTORY_SYNC=1", 0);
         });
+
+    var restore = new ArrayList<>(host.program("REFUSE_OPTIONAL_CALLS=1").java());
+    restore.addAll(List.of("snapshot", "restore", scratch.resolve("snapshot").toString()));
+    restore.add("--data-dir=" + scratch.resolve("restored"));
+    try (var command = new TestProcess(restore, Map.of(), scratch.resolve("restore.log"))) {
+      command.start();
+      assertThat(command.awaitExit()).as(command.logTail()).isZero();
+    }
+    assertThat(scratch.resolve("restored")).isDirectoryRecursivelyContaining("glob:**.sst");
   }
 
   @Test
