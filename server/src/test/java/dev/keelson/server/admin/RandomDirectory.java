@@ -92,7 +92,7 @@ final class RandomDirectory {
     while (random.nextInt(4) > 0 && store.compactor().step()) {}
     store.flush();
     if (random.nextInt(6) == 0) {
-      var _ = store.rewriteFiles(ReclaimPlan.EVERYTHING, Long.MAX_VALUE);
+      var _ = store.rewriteFiles(ReclaimPlan.EVERYTHING, true, Long.MAX_VALUE);
     }
     if (shape.releasesWal) {
       wal.release(store.flushedIndex());

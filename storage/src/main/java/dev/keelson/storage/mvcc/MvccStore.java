@@ -455,8 +455,8 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /** See {@link KvEngine#rewriteFiles}. */
-  public boolean rewriteFiles(ReclaimPlan plan, long maxOtherBytes) {
-    return engine.rewriteFiles(plan.ranges(), maxOtherBytes);
+  public boolean rewriteFiles(ReclaimPlan plan, boolean indexes, long maxOtherBytes) {
+    return engine.rewriteFiles(plan.ranges(), indexes, maxOtherBytes);
   }
 
   /** See {@link KvEngine#allowCompactions}. */

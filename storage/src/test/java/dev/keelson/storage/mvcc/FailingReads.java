@@ -143,7 +143,8 @@ final class FailingReads {
     engine.allowCompactions(true);
     addTable(engine);
     plan(EIO, 0, ALWAYS);
-    var _ = catchThrowable(() -> engine.rewriteFiles(List.of(ValueRange.ALL), Long.MAX_VALUE));
+    var _ =
+        catchThrowable(() -> engine.rewriteFiles(List.of(ValueRange.ALL), true, Long.MAX_VALUE));
     plan(0, 0, 0);
     report("write after a compaction", catchThrowable(() -> addTable(engine)));
     report("flush after a compaction", catchThrowable(engine::flush));

@@ -151,6 +151,9 @@ public final class SpaceReclaimer implements AutoCloseable {
     /** The same, but including what a rewrite had to keep for a view. */
     private long rewrittenBytes;
 
+    /** The same for the indexes, which are rewritten whole and therefore less often. */
+    private long reindexedBytes;
+
     private long attemptNanos = clock.nanoTime() - MIN_INTERVAL_NANOS;
 
     Rounds(Consumer<Throwable> failed) {
@@ -204,6 +207,7 @@ public final class SpaceReclaimer implements AutoCloseable {
         known = store;
         reclaimedBytes = Math.max(0, store.compactor().removedBytes() - store.unreclaimedBytes());
         rewrittenBytes = reclaimedBytes;
+        reindexedBytes = reclaimedBytes;
       }
     }
 
@@ -240,12 +244,15 @@ public final class SpaceReclaimer implements AutoCloseable {
           waiting.isEmpty()
               ? freeableBytes(store) * MAX_WRITE_AMPLIFICATION - store.storedBytes()
               : Long.MAX_VALUE;
+      boolean indexes =
+          !waiting.isEmpty()
+              || removed - reindexedBytes >= store.storedBytes() / MAX_WRITE_AMPLIFICATION;
       var plan =
           waiting.isEmpty()
               ? store.planReclaim(MAX_REMAINING_SHARE, () -> !closed)
               : ReclaimPlan.EVERYTHING;
       try {
-        if (!setRewriting(store) || !store.rewriteFiles(plan, maxOtherBytes)) {
+        if (!setRewriting(store) || !store.rewriteFiles(plan, indexes, maxOtherBytes)) {
           return new Result.Refused("the member is stopping, or cannot read its store");
         }
       } finally {
@@ -254,6 +261,7 @@ public final class SpaceReclaimer implements AutoCloseable {
       rewrites.record(clock.nanoTime() - attemptNanos);
       rewrittenBytes = removed - (long) (plan.remainingShare() * store.storedBytes());
       reclaimedBytes = inUse ? reclaimedBytes : rewrittenBytes;
+      reindexedBytes = indexes && !inUse ? removed : reindexedBytes;
       log.info(
           "defragmented the store bytesBefore={} bytesAfter={} ms={}",
           before,

@@ -3,6 +3,7 @@ package dev.keelson.server.maintenance.space;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.reflect.Reflection;
 import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.machine.testing.ManualWorker;
 import dev.keelson.raft.Bytes;
@@ -18,6 +19,7 @@ import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.ReclaimPlan;
 import dev.keelson.storage.mvcc.engine.EngineConfig;
 import dev.keelson.storage.mvcc.engine.EngineFile;
+import dev.keelson.storage.mvcc.engine.KvEngine;
 import dev.keelson.storage.mvcc.engine.RocksEngine;
 import dev.keelson.testing.Seeds;
 import java.nio.charset.StandardCharsets;
@@ -51,6 +53,7 @@ class SpaceReclaimerTest {
   private final ManualClock clock = new ManualClock();
   private final Map<Integer, Bytes> model = new TreeMap<>();
   private final List<Result> results = new ArrayList<>();
+  private final List<Boolean> rewroteIndexes = new ArrayList<>();
   private long usableBytes = 1L << 40;
   private boolean isCorrupt;
   private long index;
@@ -103,9 +106,9 @@ class SpaceReclaimerTest {
   void automaticRewriteSkipsALargeJournal() {
     store.putNote("journal", Bytes.wrap(random(24 << 20, new Random(0))));
     commit();
-    assertThat(store.rewriteFiles(ReclaimPlan.EVERYTHING, Long.MAX_VALUE)).isTrue();
+    assertThat(store.rewriteFiles(ReclaimPlan.EVERYTHING, true, Long.MAX_VALUE)).isTrue();
     commit();
-    assertThat(store.rewriteFiles(ReclaimPlan.EVERYTHING, Long.MAX_VALUE)).isTrue();
+    assertThat(store.rewriteFiles(ReclaimPlan.EVERYTHING, true, Long.MAX_VALUE)).isTrue();
     var journal = store.files().stream().filter(file -> file.bytes() > 20 * MIB).toList();
     fillAndDelete();
     compact();
@@ -153,8 +156,42 @@ class SpaceReclaimerTest {
     assertThat(store.files()).contains(merged);
   }
 
+  @Test
+  void indexesAreRewrittenOnlyWithEnoughGarbageOfTheirOwn() {
+    var random = new Random(0);
+    IntStream.range(0, 500).forEach(key -> put(key, 40_000, random));
+    var _ = valuesInOneFile();
+    IntStream.range(500, 600).forEach(key -> put(key, 40_000, random));
+    store.flush();
+    IntStream.range(500, 600).forEach(this::delete);
+    rewroteIndexes.clear();
+
+    // The first 40 are too few for a rewrite of their file, and count towards the next one.
+    for (int end : new int[] {40, 90, 180}) {
+      IntStream.range(0, end).filter(model::containsKey).forEach(this::delete);
+      put(600, 1, random);
+      compact();
+      remove();
+      clock.advance(MINUTE);
+      worker.run();
+    }
+
+    assertThat(rewroteIndexes).containsExactly(true, false, true);
+  }
+
+  private KvEngine recording(KvEngine engine) {
+    return Reflection.newProxy(
+        KvEngine.class,
+        (_, method, arguments) -> {
+          if (method.getName().equals("rewriteFiles")) {
+            rewroteIndexes.add((Boolean) arguments[1]);
+          }
+          return method.invoke(engine, arguments);
+        });
+  }
+
   private EngineFile valuesInOneFile() {
-    assertThat(store.rewriteFiles(ReclaimPlan.EVERYTHING, Long.MAX_VALUE)).isTrue();
+    assertThat(store.rewriteFiles(ReclaimPlan.EVERYTHING, true, Long.MAX_VALUE)).isTrue();
     return Collections.max(store.files(), Comparator.comparingLong(EngineFile::bytes));
   }
 
@@ -278,7 +315,7 @@ class SpaceReclaimerTest {
     remove();
     store.cancelRewrites();
 
-    assertThat(store.rewriteFiles(ReclaimPlan.EVERYTHING, Long.MAX_VALUE)).isFalse();
+    assertThat(store.rewriteFiles(ReclaimPlan.EVERYTHING, true, Long.MAX_VALUE)).isFalse();
 
     store.requireSound();
     put(1, 10, new Random(0));
@@ -372,7 +409,8 @@ class SpaceReclaimerTest {
   void open() {
     store =
         MvccStore.open(
-            RocksEngine.open(directory.resolve("kv"), EngineConfig.small()), MvccConfig.defaults());
+            recording(RocksEngine.open(directory.resolve("kv"), EngineConfig.small())),
+            MvccConfig.defaults());
     var member = new Member(1, "m1", List.of("http://m1"), List.of(), false);
     var members = MemberRegister.create(store, new MemberTable(7, List.of(member)));
     live = new LiveStore(store, members, _ -> new ManualWorker(), SpaceReclaimerTest::rethrow);

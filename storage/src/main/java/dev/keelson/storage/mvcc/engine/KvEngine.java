@@ -50,13 +50,14 @@ public interface KvEngine extends EngineReader, AutoCloseable {
   }
 
   /**
-   * Rewrites the files of the indexes and of some values without deleted records, which frees their
-   * disk space. Takes as long as it takes to copy them. Reads and writes continue.
+   * Rewrites files without deleted records, which frees their disk space. Takes as long as it takes
+   * to copy them. Reads and writes continue.
    *
+   * @param indexes whether to rewrite HISTORY and LATEST
    * @param maxOtherBytes the families without versions of keys are skipped if they exceed this
    * @return false if {@link #cancelRewrites} or {@link #allowCompactions} stopped it
    */
-  default boolean rewriteFiles(List<ValueRange> values, long maxOtherBytes) {
+  default boolean rewriteFiles(List<ValueRange> values, boolean indexes, long maxOtherBytes) {
     return true;
   }
 

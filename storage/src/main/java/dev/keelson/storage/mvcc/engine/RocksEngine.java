@@ -372,15 +372,16 @@ public final class RocksEngine implements KvEngine {
   }
 
   @Override
-  public boolean rewriteFiles(List<ValueRange> values, long maxOtherBytes) {
+  public boolean rewriteFiles(List<ValueRange> values, boolean indexes, long maxOtherBytes) {
     return use(
         () -> {
           try {
             boolean all = otherBytes() <= maxOtherBytes;
             for (var family : Family.byNumber()) {
               var ranges = family == Family.CHANGES ? values : List.of(ValueRange.ALL);
-              if ((all || !WITHOUT_VERSIONS.contains(family))
-                  && !compactions.rewrite(handle(family), ranges)) {
+              boolean isWanted =
+                  WITHOUT_VERSIONS.contains(family) ? all : indexes || family == Family.CHANGES;
+              if (isWanted && !compactions.rewrite(handle(family), ranges)) {
                 return false;
               }
             }

@@ -27,7 +27,7 @@ class RocksCompactionsTest {
 
       engine.allowCompactions(false);
 
-      assertThat(engine.rewriteFiles(List.of(ValueRange.ALL), Long.MAX_VALUE)).isFalse();
+      assertThat(engine.rewriteFiles(List.of(ValueRange.ALL), true, Long.MAX_VALUE)).isFalse();
       addTables(engine, FLUSHES);
       engine.requireSound();
       assertThat(engine.work().delayedBytesPerSecond()).isZero();
@@ -58,13 +58,13 @@ class RocksCompactionsTest {
     try (var engine = engines.openWithoutCompactions(directory)) {
       addTables(engine, 2);
       engine.allowCompactions(true);
-      assertThat(engine.rewriteFiles(List.of(ValueRange.ALL), Long.MAX_VALUE)).isTrue();
+      assertThat(engine.rewriteFiles(List.of(ValueRange.ALL), true, Long.MAX_VALUE)).isTrue();
 
       engine.cancelRewrites();
       engine.allowCompactions(false);
       engine.allowCompactions(true);
 
-      assertThat(engine.rewriteFiles(List.of(ValueRange.ALL), Long.MAX_VALUE)).isFalse();
+      assertThat(engine.rewriteFiles(List.of(ValueRange.ALL), true, Long.MAX_VALUE)).isFalse();
     }
   }
 
