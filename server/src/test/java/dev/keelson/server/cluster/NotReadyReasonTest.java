@@ -61,15 +61,11 @@ class NotReadyReasonTest {
 
   @Test
   void manualHasTheTable() throws IOException {
-    var table = new StringBuilder("| `code` | `reason` | What to do |\n|---|---|---|\n");
+    var table = new StringBuilder("| `code` | `reason` |\n|---|---|\n");
     for (var code : EnumSet.complementOf(EnumSet.of(Code.UNKNOWN))) {
       String template = code.template().replaceAll("%[sx]", "...");
       String text = new NotReadyReason(code, template).healthText();
-      String advice =
-          code.advice()
-              .orElse("Start the other members, or restore connectivity to them.")
-              .formatted("the command in the reason");
-      table.append("| `%s` | `%s` | %s |\n".formatted(code.id(), text, advice));
+      table.append("| `%s` | `%s` |\n".formatted(code.id(), text));
     }
 
     Recorded.assertSection(

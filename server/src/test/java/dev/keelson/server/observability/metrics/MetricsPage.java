@@ -81,14 +81,15 @@ public final class MetricsPage {
     assertThat(metrics.keySet())
         .as("the test cluster must export every metric in the sources")
         .containsAll(registeredNames());
+    assertThat(metrics.keySet())
+        .as("the page says that etcd has exactly the metrics without these prefixes")
+        .allMatch(name -> etcd.containsKey(name) != name.matches("(keelson|jvm)_.*"));
 
     var text = new StringBuilder();
     for (var group : GROUPS) {
       text.append("\n## ").append(group.title).append("\n\n");
-      text.append("| Name | Type | Labels | In etcd | Description |\n|---|---|---|---|---|\n");
-      metrics.values().stream()
-          .filter(group::includes)
-          .forEach(metric -> text.append(row(metric, etcd.containsKey(metric.name))));
+      text.append("| Name | Type | Labels | Description |\n|---|---|---|---|\n");
+      metrics.values().stream().filter(group::includes).forEach(metric -> text.append(row(metric)));
       metrics.values().removeIf(group::includes);
     }
     return text + missing(etcd);
@@ -137,9 +138,9 @@ public final class MetricsPage {
     return names;
   }
 
-  private static String row(Metric metric, boolean inEtcd) {
-    return "| `%s` | %s | %s | %s | %s |\n"
-        .formatted(metric.name, metric.type, code(metric.labels), inEtcd ? "yes" : "", metric.help);
+  private static String row(Metric metric) {
+    return "| `%s` | %s | %s | %s |\n"
+        .formatted(metric.name, metric.type, code(metric.labels), metric.help);
   }
 
   private static String missing(Map<String, String> etcd) {
