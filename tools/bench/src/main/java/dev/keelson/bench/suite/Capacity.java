@@ -24,7 +24,7 @@ record Capacity(ScenarioRun run, int seconds) {
   }
 
   private void measure(int nodes) throws SuiteException {
-    var members = run.newTlsMembers().startAll();
+    var members = run.newTlsMembers(3).startAll();
     String load = "kubernetes --timeout 60000 --nodes " + nodes;
     var processes = members.processes();
     var samples = new TreeMap<Instant, Map<Path, Long>>();
@@ -43,7 +43,8 @@ record Capacity(ScenarioRun run, int seconds) {
     report(nodes, "p99", "ms", measured.p99Micros() / 1e3);
     report(nodes, "CPU of a member", "cores", measured.cpuMicros() * measured.opsPerSecond() / 3e6);
     report(nodes, "CPU of the busiest thread", "cores", ThreadTimes.busiest(window));
-    report(nodes, "peak memory of a member", "MiB", members.memoryMiB("VmHWM") / 3);
+    run.reportMemory(
+        Reading.Section.KUBERNETES, title(nodes, "peak memory of a member"), members, "VmHWM");
     report(nodes, "disk space of a member", "MiB", bytes / 3.0 / (1 << 20));
   }
 
@@ -54,7 +55,10 @@ record Capacity(ScenarioRun run, int seconds) {
   }
 
   private void report(int nodes, String figure, String unit, double value) {
-    String description = String.format(Locale.ROOT, "with %,d nodes: %s", nodes, figure);
-    run.report(Reading.of(Reading.Section.KUBERNETES, description, unit), value);
+    run.report(Reading.of(Reading.Section.KUBERNETES, title(nodes, figure), unit), value);
+  }
+
+  private static String title(int nodes, String figure) {
+    return String.format(Locale.ROOT, "with %,d nodes: %s", nodes, figure);
   }
 }

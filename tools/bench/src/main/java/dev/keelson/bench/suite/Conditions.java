@@ -27,8 +27,9 @@ final class Conditions {
       names = "--keys",
       paramLabel = "N",
       description =
-          "Keys in the snapshot and delete scenarios, and the most in others (default: 1000000).")
-  int keys = 1_000_000;
+          "Keys in the snapshot and delete scenarios, and the most in others (default: 1000000)."
+              + " Objects of 10 KiB in steady-state (default: 150000).")
+  Optional<Integer> keys = Optional.empty();
 
   @Option(
       names = "--kills",
@@ -66,9 +67,12 @@ final class Conditions {
       description = "The program built from tools/bench/src/main/go/stall, for the load stalls.")
   Optional<Path> stallTool = Optional.empty();
 
+  @Option(names = "--no-hung-disks", description = "Omit the hung disks from the load stalls.")
+  boolean noHungDisks;
+
   /** Throws an {@link IllegalArgumentException} that names an invalid option and its limits. */
   void validate() {
-    within("--keys", keys, 1, 100_000_000);
+    keys.ifPresent(count -> within("--keys", count, 1, 100_000_000));
     kills.ifPresent(count -> within("--kills", count, 1, 1_000));
     within("--busy", busy, 0, 256);
     within("--memory", memoryMiB, 0, 1 << 24);

@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /** The latency of one steady writer over time, through a fixed sequence of disruptions. */
-public final class Disruptions {
-  public static final int INTERVAL_MILLIS = 250;
+final class Disruptions {
+  static final int INTERVAL_MILLIS = 250;
 
   /** The series with the latency of the slowest put of each interval; 0 if none began. */
-  public static final String SLOWEST = "slowest put of each interval, ms";
+  static final String SLOWEST = "slowest put of each interval, ms";
 
   /** Followed by its title, the series with the second at which a disruption began. */
-  public static final String BEGIN = "begin of ";
+  static final String BEGIN = "begin of ";
 
   private static final int PAUSE_MILLIS = 5;
   private static final int TIMEOUT_MILLIS = 1_000;

@@ -59,7 +59,7 @@ record Floods(ScenarioRun run, int seconds) {
 
   /** Only large ranges, with mutual TLS and both kinds of clients on all three members. */
   void measureCluster() throws SuiteException {
-    var members = run.newTlsMembers().startAll();
+    var members = run.newTlsMembers(3).startAll();
     try (var light = FloodConnections.toAll(members, 3);
         var heavy = FloodConnections.toAll(members, FLOOD_CONNECTIONS)) {
       fill(light, "/light/", LIGHT_KEYS, 256);

@@ -23,7 +23,7 @@ record LightLoad(ScenarioRun run) {
     Members.pause(IDLE_MILLIS);
     double idle = millis(members.cpuTime().minus(before)) * 1e9 / (System.nanoTime() - began);
     report("CPU time of three idle members", "ms per s", idle);
-    report("resident memory of an idle member", "MiB", members.memoryMiB("VmRSS") / 3);
+    run.reportMemory(Reading.Section.LIGHT, "resident memory of an idle member", members, "VmRSS");
 
     // A new run does not know the revisions of existing keys, so each has keys of its own length.
     var first = transactions(members, 32);

@@ -68,6 +68,7 @@ enum Load {
   FLOODS("a light client during floods"),
   FLOODS_CLUSTER("a light client during a flood of three members"),
   PRODUCTION("a control plane with objects of 10 KiB"),
+  STEADY_STATE("steady state and recovery"),
   CAPACITY("resources for Kubernetes nodes"),
   TREE("levels of the key tree"),
   CONSOLE("puts with an open console"),

@@ -111,7 +111,8 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
       case UNPAGED_RANGE, UNDO -> 20;
       case FLOODS -> 35 + 9 * seconds;
       case FLOODS_CLUSTER -> 50 + 6 * seconds;
-      case PRODUCTION -> 130;
+      case PRODUCTION -> 90;
+      case STEADY_STATE -> 90 + (seconds + 1) * SteadyState.PERIOD_SECONDS;
       case CAPACITY -> 70 + 4 * seconds;
       case CONSOLE, QUOTA -> 15 + 6 * seconds;
       case LIGHT -> START_SECONDS + 26;

@@ -27,8 +27,11 @@ import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -39,6 +42,9 @@ import java.util.stream.StreamSupport;
 final class Pods {
   static final int PUTS_PER_TXN = 50;
 
+  /** As a limit of a value's size, this shortens no value. */
+  static final int WHOLE = Integer.MAX_VALUE;
+
   private static final String PREFIX = "/registry/pods/";
   private static final int NAMESPACES = 300;
   private static final int DISTINCT_VALUES = 1_024;
@@ -47,11 +53,15 @@ final class Pods {
   private final List<? extends Channel> members;
   private final List<ByteString> values;
   private final AtomicLongArray revisions;
+  private final AtomicIntegerArray names;
+  private final AtomicInteger unusedName;
   private final AtomicLong newest = new AtomicLong();
 
   Pods(List<? extends Channel> members, int count, int valueBytes, Random random) {
     this.members = members;
     this.revisions = new AtomicLongArray(count);
+    this.names = new AtomicIntegerArray(IntStream.range(0, count).toArray());
+    this.unusedName = new AtomicInteger(count);
     this.values = Stream.generate(() -> value(valueBytes, random)).limit(DISTINCT_VALUES).toList();
   }
 
@@ -69,9 +79,10 @@ final class Pods {
     return String.format(Locale.ROOT, "%steam-%03d/", PREFIX, number % NAMESPACES);
   }
 
-  private static ByteString key(int pod) {
+  private ByteString key(int pod) {
+    int name = names.get(pod);
     return ByteString.copyFromUtf8(
-        String.format(Locale.ROOT, "%sweb-7d9f8c6b5-%07d", namespace(pod), pod));
+        String.format(Locale.ROOT, "%sweb-7d9f8c6b5-%07d", namespace(name), name));
   }
 
   private static RangeRequest.Builder under(String prefix) {
@@ -81,19 +92,26 @@ final class Pods {
   }
 
   private KVGrpc.KVBlockingStub kv(int server) {
-    return KVGrpc.newBlockingStub(members.get(server % members.size()))
-        .withDeadlineAfter(TIMEOUT_MINUTES, TimeUnit.MINUTES);
+    return kv(members.get(server % members.size()));
   }
 
-  private RequestOp put(int pod) {
+  private static KVGrpc.KVBlockingStub kv(Channel member) {
+    return KVGrpc.newBlockingStub(member).withDeadlineAfter(TIMEOUT_MINUTES, TimeUnit.MINUTES);
+  }
+
+  private RequestOp put(int pod, int maxBytes) {
     var value = values.get(ThreadLocalRandom.current().nextInt(DISTINCT_VALUES));
     return RequestOp.newBuilder()
-        .setRequestPut(PutRequest.newBuilder().setKey(key(pod)).setValue(value))
+        .setRequestPut(
+            PutRequest.newBuilder()
+                .setKey(key(pod))
+                .setValue(value.substring(0, Math.min(maxBytes, value.size()))))
         .build();
   }
 
   void create(int server, List<Integer> pods) {
-    var txn = TxnRequest.newBuilder().addAllSuccess(pods.stream().map(this::put).toList());
+    var puts = pods.stream().map(pod -> put(pod, WHOLE)).toList();
+    var txn = TxnRequest.newBuilder().addAllSuccess(puts);
     written(pods, kv(server).txn(txn.build()));
   }
 
@@ -103,15 +121,28 @@ final class Pods {
     create(server, List.of(pod));
   }
 
-  /** Compares the pod's revision, and would read the pod after a conflict. */
   void update(int server, int pod) {
+    update(server, pod, WHOLE, false);
+  }
+
+  /**
+   * Compares the pod's revision, and would read the pod after a conflict.
+   *
+   * @param rename whether to delete the pod, and create one with a new name in its place
+   */
+  void update(int server, int pod, int maxBytes, boolean rename) {
     var unchanged =
         Compare.newBuilder()
             .setKey(key(pod))
             .setTarget(Compare.CompareTarget.MOD)
             .setModRevision(revisions.get(pod));
     var get = RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key(pod)));
-    var txn = TxnRequest.newBuilder().addCompare(unchanged).addSuccess(put(pod)).addFailure(get);
+    var txn = TxnRequest.newBuilder().addCompare(unchanged).addFailure(get);
+    if (rename) {
+      txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(key(pod));
+      names.set(pod, unusedName.getAndIncrement());
+    }
+    txn.addSuccess(put(pod, maxBytes));
     written(List.of(pod), kv(server).txn(txn.build()));
   }
 
@@ -138,8 +169,11 @@ final class Pods {
                     .setStartRevision(newest.get() + 1)
                     .setPrevKv(true))
             .build());
-    return done.thenRun(() -> requests.onError(Status.CANCELLED.asException()))
-        .orTimeout(TIMEOUT_MINUTES, TimeUnit.MINUTES);
+    return done.thenRun(() -> requests.onError(Status.CANCELLED.asException()));
+  }
+
+  static void awaitEvents(CompletableFuture<Void> watch) throws SuiteException {
+    ProductionLoad.await("watch", watch.orTimeout(TIMEOUT_MINUTES, TimeUnit.MINUTES));
   }
 
   private static final class EventCounter implements StreamObserver<WatchResponse> {
@@ -213,14 +247,27 @@ final class Pods {
   }
 
   void count(int server) {
-    var count = kv(server).range(under(PREFIX).setCountOnly(true).build());
+    count(members.get(server % members.size()));
+  }
+
+  void count(Channel member) {
+    var count = kv(member).range(under(PREFIX).setCountOnly(true).build());
     expect("counted pods", count.getCount(), revisions.length());
   }
 
   /** Returns when the member has removed all replaced versions. */
   void compact() {
-    var request = CompactionRequest.newBuilder().setRevision(newest.get()).setPhysical(true);
+    compact(revision(), true);
+  }
+
+  void compact(long revision, boolean physical) {
+    var request = CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical);
     var _ = kv(0).compact(request.build());
+  }
+
+  /** The revision of the newest acknowledged write. */
+  long revision() {
+    return newest.get();
   }
 
   private static void expect(String what, long actual, long expected) {

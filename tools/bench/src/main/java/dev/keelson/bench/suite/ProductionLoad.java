@@ -8,7 +8,6 @@ import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.Gatherers;
@@ -21,15 +20,13 @@ import java.util.stream.Stream;
  */
 final class ProductionLoad {
   private static final int MAX_KEYS = 45_000;
-  private static final int VALUE_KIB = 10;
+  static final int VALUE_KIB = 10;
   private static final int PEAK_UPDATES = 20_000;
-  private static final int STEADY_UPDATES = 3_000;
-  private static final int STEADY_PER_SECOND = 300;
 
   private static final int FLUSH_MILLIS = 3_000;
 
   /** A member checks every 10 s whether to rewrite its files. */
-  private static final int REWRITE_MILLIS = 15_000;
+  static final int REWRITE_MILLIS = 15_000;
 
   private final ScenarioRun run;
   private final Members members;
@@ -45,7 +42,7 @@ final class ProductionLoad {
 
   static void measure(ScenarioRun run) throws SuiteException {
     int keys = Math.min(MAX_KEYS, run.keys());
-    var members = run.newTlsMembers().startAll();
+    var members = run.newTlsMembers(3).startAll();
     try (var connections = FloodConnections.toAll(members, 3)) {
       var random = new Random(1);
       var pods = new Pods(connections.channels(), keys, VALUE_KIB << 10, random);
@@ -58,9 +55,8 @@ final class ProductionLoad {
       load.update(order);
       load.read();
       load.cpuTime("compaction", 1, 1, _ -> pods.compact(), REWRITE_MILLIS);
-      run.report(
-          Reading.of(Reading.Section.KUBERNETES, prefix + "resident memory of a member", "MiB"),
-          members.memoryMiB("VmRSS") / 3);
+      run.reportMemory(
+          Reading.Section.KUBERNETES, prefix + "resident memory of a member", members, "VmRSS");
     }
   }
 
@@ -76,21 +72,10 @@ final class ProductionLoad {
 
   private void update(List<Integer> order) throws SuiteException {
     int peak = Math.min(PEAK_UPDATES, Math.ceilDiv(order.size(), 2));
-    int steady = Math.min(STEADY_UPDATES, order.size() / 5);
-    var watches = IntStream.range(0, 3).mapToObj(n -> pods.watch(n, peak + steady)).toList();
+    var watches = IntStream.range(0, 3).mapToObj(n -> pods.watch(n, peak)).toList();
     cpuTime("update at full load", peak, 128, n -> pods.update(n, order.get(n)), FLUSH_MILLIS);
-    long began = System.nanoTime();
-    cpuTime(
-        "update at 300 per second",
-        steady,
-        128,
-        n -> {
-          long _ = Floods.sleepUntil(began + TimeUnit.SECONDS.toNanos(n) / STEADY_PER_SECOND);
-          pods.update(n, order.get(peak + n));
-        },
-        0);
     for (var watch : watches) {
-      await("watch", watch);
+      Pods.awaitEvents(watch);
     }
   }
 
@@ -105,8 +90,6 @@ final class ProductionLoad {
           pods.count(n);
         });
     phase("Range, pages of 500", 1, 1, n -> pods.list(n, 500, false));
-    phase("Range, pages of 10,000", 2, 1, n -> pods.list(n, 10_000, false));
-    phase("RangeStream, pages of 500", 1, 1, n -> pods.list(n, 500, true));
     phase("RangeStream, everything", 2, 1, n -> pods.list(n, 0, true));
     phase("keys only", 6, 1, pods::listKeys);
   }
@@ -123,6 +106,16 @@ final class ProductionLoad {
       String name, int operations, int clients, IntConsumer operation, int afterMillis)
       throws SuiteException {
     var before = members.cpuTime();
+    inParallel(name, operations, clients, operation);
+    Members.pause(afterMillis);
+    // The sum of the live threads falls when one of them exits.
+    long nanos = Math.max(0, members.cpuTime().minus(before).toNanos());
+    report(name + ": CPU time", nanos / 1e6 / operations);
+  }
+
+  /** Runs the operations with the numbers from 0, on this many clients. */
+  static void inParallel(String name, int operations, int clients, IntConsumer operation)
+      throws SuiteException {
     var next = new AtomicInteger();
     Runnable client =
         () -> {
@@ -135,13 +128,9 @@ final class ProductionLoad {
         await(name, task);
       }
     }
-    Members.pause(afterMillis);
-    // The sum of the live threads falls when one of them exits.
-    long nanos = Math.max(0, members.cpuTime().minus(before).toNanos());
-    report(name + ": CPU time", nanos / 1e6 / operations);
   }
 
-  private static void await(String name, Future<?> task) throws SuiteException {
+  static void await(String name, Future<?> task) throws SuiteException {
     try {
       task.get();
     } catch (ExecutionException e) {

@@ -51,6 +51,11 @@ record Reading(Section section, String description, String unit, String key) {
     return new Reading(section, description, unit, description + ", " + unit);
   }
 
+  /** Resident memory without mapped files. The kernel keeps no peak of it. */
+  static Reading anonymous(Section section, String description) {
+    return of(section, description, "anonymous MiB");
+  }
+
   /** A time in the section on resources. */
   static Reading millis(String description) {
     return of(Section.RESOURCES, description, "ms");

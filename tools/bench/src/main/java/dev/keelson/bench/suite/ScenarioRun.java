@@ -48,7 +48,11 @@ final class ScenarioRun {
 
   /** The size of the store, for scenarios that follow {@code --keys}. */
   int keys() {
-    return conditions.keys;
+    return keys(1_000_000);
+  }
+
+  int keys(int byDefault) {
+    return conditions.keys.orElse(byDefault);
   }
 
   Optional<Integer> kills() {
@@ -61,11 +65,15 @@ final class ScenarioRun {
     return members.get();
   }
 
-  /** Removes all processes and files, and returns three members that are not started yet. */
-  Members newTlsMembers() throws SuiteException {
+  /** Removes all processes and files, and returns members that are not started yet. */
+  Members newTlsMembers(int count) throws SuiteException {
     workspace.clear();
-    members = Optional.of(new Members(store, workspace, 3, true, List.of()));
+    members = Optional.of(new Members(store, workspace, count, true, List.of()));
     return members.get();
+  }
+
+  boolean omitsHungDisks() {
+    return conditions.noHungDisks;
   }
 
   Optional<Path> stallTool() {
@@ -93,7 +101,8 @@ final class ScenarioRun {
   /** Runs a command of the store's client against one member. */
   void client(Members on, int number, String... arguments) throws SuiteException {
     var endpoint = Stream.of("--endpoints=" + on.layout().clientUrl(number));
-    workspace.run(client(), Stream.concat(Stream.of(arguments), endpoint).toList());
+    var flags = Stream.concat(endpoint, on.layout().clientFlags().stream());
+    workspace.run(client(), Stream.concat(Stream.of(arguments), flags).toList());
   }
 
   /** Runs a command of the store's equivalent of etcdutl. */
@@ -105,6 +114,27 @@ final class ScenarioRun {
     found.accept(reading, value);
   }
 
+  /** Reports a field of {@code /proc/PID/status} and the anonymous memory, for each member. */
+  void reportMemory(Reading.Section section, String description, Members on, String field) {
+    int count = on.layout().count();
+    report(Reading.of(section, description, "MiB"), on.memoryMiB(field) / count);
+    report(Reading.anonymous(section, description), on.memoryMiB("RssAnon") / count);
+  }
+
+  /** Replaces the data of the only member with a snapshot, and times it until the first read. */
+  void timeRestore(String description, Members member, String snapshot) throws SuiteException {
+    member.destroy(0);
+    workspace.sync();
+    var restore = Stream.of("snapshot", "restore", snapshot);
+    var arguments = Stream.concat(restore, member.layout().identityFlags(0).stream()).toList();
+    time(
+        description,
+        () -> {
+          offline(arguments);
+          member.restart(0);
+        });
+  }
+
   /** Runs a step once and reports its duration. */
   void time(String description, Step step) throws SuiteException {
     long began = System.nanoTime();
@@ -112,7 +142,7 @@ final class ScenarioRun {
     report(Reading.millis(description), (System.nanoTime() - began) / 1e6);
   }
 
-  /** Also reports the sum of the members' peak resident memory during the step. */
+  /** Also reports a member's peak resident memory during the step. */
   void timeAndPeakMemory(String description, Members on, Step step) throws SuiteException {
     try {
       for (var process : on.processes()) {
@@ -122,9 +152,7 @@ final class ScenarioRun {
       throw new SuiteException("cannot reset the peak memory of a member: " + e);
     }
     time(description, step);
-    report(
-        Reading.of(Reading.Section.RESOURCES, description + ": peak memory", "MiB"),
-        on.memoryMiB("VmHWM"));
+    reportMemory(Reading.Section.RESOURCES, description + ": peak memory", on, "VmHWM");
   }
 
   /** Runs a load while another thread runs a step, and then waits for that step. */

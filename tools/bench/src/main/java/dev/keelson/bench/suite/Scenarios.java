@@ -68,6 +68,7 @@ final class Scenarios {
         case FLOODS -> new Floods(run, plan.seconds()).measure();
         case FLOODS_CLUSTER -> new Floods(run, plan.seconds()).measureCluster();
         case PRODUCTION -> ProductionLoad.measure(run);
+        case STEADY_STATE -> SteadyState.measure(run, plan.seconds());
         case CAPACITY -> new Capacity(run, plan.seconds()).measure();
         case TREE -> new TreeLevels(run).measure();
         case CONSOLE -> new OpenConsole(run, plan.seconds()).measure();
@@ -137,16 +138,7 @@ final class Scenarios {
     var during = run.loadDuring(puts, member, plan.seconds(), saves, () -> done.set(true));
     run.report(Reading.millis(name + "p99 of 1,000 puts/s during saves"), during.p99Micros() / 1e3);
 
-    member.destroy(0);
-    run.workspace().sync();
-    var restore = new ArrayList<>(List.of("snapshot", "restore", saved));
-    restore.addAll(member.layout().identityFlags(0));
-    run.time(
-        name + "restore to the first read",
-        () -> {
-          run.offline(restore);
-          member.restart(0);
-        });
+    run.timeRestore(name + "restore to the first read", member, saved);
   }
 
   /** Times each command from exec to exit. The first pass fills the page cache. */

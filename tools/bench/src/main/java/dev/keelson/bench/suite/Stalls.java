@@ -35,6 +35,13 @@ final class Stalls {
           log.p99Millis(10_000, Double.MAX_VALUE));
       report("slow " + role + " disk: failed", "calls", (double) log.failedCalls(0));
     }
+    if (!run.omitsHungDisks()) {
+      hangDisks();
+    }
+    getWithPausedMember();
+  }
+
+  private void hangDisks() throws SuiteException {
     for (String role : List.of("follower", "leader")) {
       var log = observe(role, SlowDisk.HUNG, "--auth");
       String fault = "hung " + role + " disk: ";
@@ -45,13 +52,12 @@ final class Stalls {
       report(fault + "lost with all endpoints", "sessions", log.survived("session") ? 0 : 1);
       report(fault + "lost with one endpoint", "sessions", log.survived("pinned-session") ? 0 : 1);
     }
-    getWithPausedMember();
   }
 
   /** Each fault gets new members, because a member remembers its earlier stalls. */
   private StallLog observe(String role, String delay, String... flags) throws SuiteException {
     Path tool = run.stallTool().orElseThrow(() -> new SuiteException("--stall-tool is missing"));
-    var members = run.newTlsMembers();
+    var members = run.newTlsMembers(3);
     var disk = members.useSlowDisk(0, tool);
     members.startAll();
     var arguments = new ArrayList<>(List.of(flags));
@@ -80,7 +86,7 @@ final class Stalls {
 
   private void getWithPausedMember() throws SuiteException {
     String fault = "paused first endpoint: ";
-    var members = run.newTlsMembers().startAll();
+    var members = run.newTlsMembers(3).startAll();
     int paused = (members.leader() + 1) % 3;
     var urls = IntStream.range(0, 3).mapToObj(i -> members.endpoints().get((paused + i) % 3));
     var get =

@@ -143,6 +143,10 @@ final class SuiteRun {
         generator.run(arguments(load, members, warmup, plan.measuredSeconds(load), round));
     var trial = new Result.Trial(load, store.name(), round, loopMicros, measured);
     trials.add(trial);
+    if (load == Load.PUT) {
+      var reading = Reading.anonymous(Reading.Section.RESOURCES, load.title() + ": memory");
+      samples.add(new Result.Sample(reading, store.name(), members.memoryMiB("RssAnon")));
+    }
     return load == Load.IDLE
         ? Figure.MEMORY.text(Figure.MEMORY.of(trial)) + " MiB"
         : "%9s/s  p99 %8s ms"
