@@ -21,6 +21,7 @@ record CapacityTable(Figures figures) {
   private static final double MIN_CPU_GROWTH = 1.1;
 
   private static final String CORES = "CPU of a member, cores";
+  private static final String ANONYMOUS = "peak memory of a member, anonymous MiB";
   private static final String BUSIEST = "CPU of the busiest thread, cores";
 
   /** The rest of the core is headroom for bursts. */
@@ -39,17 +40,7 @@ record CapacityTable(Figures figures) {
   }
 
   String text() {
-    var text =
-        new StringBuilder(
-            """
-            Resources are the average of three native members with mutual TLS, during 15 s of
-            [simulated Kubernetes traffic](internals/benchmarking.md#capacity) with five pods
-            per node. Add [headroom and space for history](operate/sizing.md).
-
-            | Nodes | Objects | Cores | Busiest thread, cores | Peak memory, MiB | Disk, MiB \
-            | p99, ms | Basis |
-            |--:|--:|--:|--:|--:|--:|--:|---|
-            """);
+    var text = new StringBuilder();
     int sustained = 0;
     for (int nodes : MEASURED_NODES) {
       double p99 = median(nodes, "p99, ms");
@@ -64,11 +55,27 @@ record CapacityTable(Figures figures) {
         sustained = nodes;
       }
     }
-    if (!hasEstimate()) {
-      return text
-          + "\nNot yet measured: the busiest thread, and the estimate that is based on it.\n";
-    }
-    return text + (sustained > 0 ? estimate(sustained) : "");
+    String conclusion =
+        sustained > 0
+            ? "The largest load that left CPU time free had %s nodes.".formatted(number(sustained))
+            : "Every load was too large for this machine.";
+    return """
+    %s
+
+    Resources are the average of three native members with mutual TLS, during 15 s of
+    [simulated Kubernetes traffic](internals/benchmarking.md#capacity).
+    Add [headroom and space for history](operate/sizing.md).
+
+    | Nodes | Objects | Cores | Busiest thread, cores | Peak resident MiB%s | Disk, MiB \
+    | p99, ms | Basis |
+    |--:|--:|--:|--:|--:|--:|--:|---|
+    %s%s\
+    """
+        .formatted(
+            conclusion,
+            has(ANONYMOUS) ? " (anonymous at the end)" : "",
+            text,
+            hasEstimate() && sustained > 0 ? estimate(sustained) : "");
   }
 
   private String estimate(int sustained) {
@@ -76,9 +83,8 @@ record CapacityTable(Figures figures) {
     return """
     | %s | %s | – | %s | – | – | – | **Estimate** |
 
-    The estimate is untested. It scales the load of %s nodes until the busiest thread of any
-    member uses half a core. It assumes one machine per member, with enough cores, disk
-    bandwidth and network bandwidth. The measured members competed with the clients for the CPU.
+    The estimate is untested. It scales the load of %s nodes until the busiest thread uses half
+    a core, and assumes one sufficiently large machine per member.
     """
         .formatted(
             number(nodes),
@@ -93,7 +99,8 @@ record CapacityTable(Figures figures) {
         number(nodes * OBJECTS_PER_NODE),
         number(median(nodes, CORES)),
         number(median(nodes, BUSIEST)),
-        number(median(nodes, "peak memory of a member, MiB")),
+        number(median(nodes, "peak memory of a member, MiB"))
+            + (has(ANONYMOUS) ? " (" + number(median(nodes, ANONYMOUS)) + ")" : ""),
         number(median(nodes, "disk space of a member, MiB")),
         number(median(nodes, "p99, ms")),
         basis);

@@ -1,172 +1,64 @@
 package dev.keelson.benchextra.results;
 
 import dev.keelson.bench.report.Markup;
-import dev.keelson.bench.report.Plot;
-import dev.keelson.bench.report.Scale;
-import dev.keelson.bench.suite.Disruptions;
 import dev.keelson.bench.suite.Store;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.List;
 
-/** The plots as SVG files. They have their own background, so they are legible on any page. */
+/** The plot as an SVG file. It has its own background, so it is legible on any page. */
 record Charts(Figures figures) {
-  private static final int WIDTH = 760;
-  private static final int MARGIN = 12;
-  private static final int PANEL = 215;
+  /** Fits a phone without scaling. */
+  private static final int WIDTH = 340;
 
-  /** Wider than the file, which cuts off the unused space for the names of lines. */
-  private static final int PANEL_WIDTH = WIDTH + 70;
-
-  private static final int ROW = 16;
-  private static final int TOP = 66;
-
-  /** The position of the ratio 1, and the length of a factor of 2. */
-  private static final int PARITY = 515;
-
-  private static final int DOUBLING = 42;
-  private static final int MAX_DOUBLINGS = 5;
+  private static final int MARGIN = 8;
+  private static final int ROW = 14;
+  private static final int BAR_START = 52;
+  private static final int LONGEST_BAR = 210;
 
   /** Okabe and Ito's colours, which colour-blind readers can distinguish. */
   private static final String STYLE =
       """
       <style>
       svg { font: 12px Helvetica, Arial, sans-serif }
-      .back { fill: #fff } text { fill: #1f2328 } .title { font-weight: 600; font-size: 13px }
-      .tick { fill: #59636e } .grid { stroke: #dfe3e8 } text.mark { font-size: 11px }
-      path { fill: none } path.mark { stroke: #818b98; stroke-dasharray: 2 3 }
-      .etcd { color: #d55e00 } .jvm { color: #0072b2 } .native { color: #009e73 }
-      path.line, circle { stroke: currentColor; stroke-width: 1.6; stroke-linejoin: round }
-      circle, text.line { fill: currentColor } circle.jvm { fill: none }
+      .back { fill: #fff } text { fill: #1f2328 } .title { font-weight: 600 }
+      .etcd { fill: #d55e00 } .jvm { fill: #0072b2 } .native { fill: #009e73 }
       @media (prefers-color-scheme: dark) {
-        .back { fill: #0d1117 } text { fill: #e6edf3 } .tick { fill: #9198a1 }
-        .grid { stroke: #2a313c }
-        .etcd { color: #f0a030 } .jvm { color: #56b4e9 } .native { color: #3fc79a }
+        .back { fill: #0d1117 } text { fill: #e6edf3 }
+        .etcd { fill: #f0a030 } .jvm { fill: #56b4e9 } .native { fill: #3fc79a }
       }
       </style>
       """;
 
-  /** A row for each metric, on a logarithmic axis whose ends also hold all larger factors. */
-  String ratios() {
-    var rows = new StringBuilder();
-    int reach = MAX_DOUBLINGS * DOUBLING;
-    int y = TOP;
-    for (var section : ResultsMarkdown.SECTIONS) {
-      var metrics = Metric.of(section.step()).stream().filter(figures::has).toList();
-      if (!metrics.isEmpty()) {
-        y += ROW + 6;
-        rows.append(text(MARGIN, y, "title", "start", section.heading()));
-      }
-      for (var metric : metrics) {
-        y += ROW;
-        rows.append(text(2 * MARGIN, y, "", "start", metric.label.replace("`", "")));
-        rows.append(path("grid", PARITY - reach, y, "h" + 2 * reach));
-        for (String store : metric.step.stores()) {
-          if (!store.equals(Subjects.ETCD)) {
-            double doublings = Math.log(figures.handicap(metric, store)) / Math.log(2);
-            rows.append(
-                dot(
-                    PARITY - Math.clamp(Math.round(doublings * DOUBLING), -reach, reach),
-                    y,
-                    store));
-          }
-        }
-      }
-    }
-    return file("Keelson relative to etcd", y + 3 * ROW, ratioAxis(y + ROW) + rows);
-  }
-
-  private static String ratioAxis(int bottom) {
-    var axis = new StringBuilder(text(MARGIN, 20, "title", "start", "Keelson relative to etcd"));
-    axis.append(dot(18, 42, Store.NATIVE)).append(text(28, 42, "", "start", "native"));
-    axis.append(dot(88, 42, Store.KEELSON)).append(text(98, 42, "", "start", "JVM"));
-    axis.append(text(PARITY - ROW, 36, "title", "end", "← etcd is better"));
-    axis.append(text(PARITY + ROW, 36, "title", "start", "Keelson is better →"));
-    for (int i = -MAX_DOUBLINGS; i <= MAX_DOUBLINGS; i++) {
-      int x = PARITY + i * DOUBLING;
-      String factor = (Math.abs(i) == MAX_DOUBLINGS ? "≥" : "") + (1 << Math.abs(i)) + "×";
-      axis.append(path(i == 0 ? "line etcd" : "grid", x, TOP, "V" + bottom));
-      for (int y : List.of(TOP - 10, bottom + 10)) {
-        axis.append(text(x, y, "tick", "middle", i == 0 ? "equal" : factor));
-      }
-    }
-    return axis.toString();
-  }
-
-  boolean hasTimeline() {
-    return figures.has(Step.TIMELINE, Disruptions.SLOWEST);
-  }
-
-  /** A panel for the first round of each store, because the faults' times vary between rounds. */
-  String timeline() {
-    var runs =
-        Figures.STORES.stream()
-            .map(
-                store ->
-                    Collections.min(
-                        figures.of(Step.TIMELINE, store), Comparator.comparingInt(Run::round)))
-            .toList();
-    var all =
-        runs.stream().flatMap(run -> points(run).stream()).filter(point -> point.y() > 0).toList();
-    double end = all.stream().mapToDouble(Plot.Point::x).max().orElse(1);
-    var millis = all.stream().mapToDouble(Plot.Point::y).summaryStatistics();
-    // This invisible line gives all panels the same axes.
-    var corners = List.of(new Plot.Point(0, millis.getMin()), new Plot.Point(end, millis.getMax()));
+  /** A bar for each store. The bars of a figure start at zero, and have their own scale. */
+  String headlines() {
     var body = new StringBuilder();
-    int y = MARGIN;
-    for (var run : runs) {
-      String name = Figures.name(run.store());
-      var plot =
-          new Plot(
-              name + ": slowest put in each " + Disruptions.INTERVAL_MILLIS + " ms",
-              PANEL_WIDTH,
-              PANEL,
-              new Plot.Axis("seconds", Scale.LINEAR),
-              new Plot.Axis("ms", Scale.LOGARITHMIC),
-              List.of(
-                  new Plot.Line("", "", corners),
-                  new Plot.Line("", "line " + style(run.store()), points(run))),
-              marks(run));
-      body.append(
-          plot.svg()
-              .replace(
-                  "<svg ",
-                  "<svg y=\"%s\" width=\"%s\" height=\"%s\" ".formatted(y, PANEL_WIDTH, PANEL)));
-      y += PANEL;
+    int y = 0;
+    for (var headline : Headline.measuredIn(figures)) {
+      var metric = headline.metric();
+      y += ROW + MARGIN;
+      body.append(text(MARGIN, y, "title", headline.label()));
+      double largest =
+          Figures.STORES.stream()
+              .mapToDouble(store -> figures.median(metric, store))
+              .max()
+              .orElse(1);
+      for (String store : Figures.STORES) {
+        y += ROW;
+        int length = (int) Math.ceil(LONGEST_BAR * figures.median(metric, store) / largest);
+        body.append(text(MARGIN, y, "", Figures.name(store).replace("Keelson ", "")));
+        body.append(
+            "<rect class=\"%s\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"10\"/>\n"
+                .formatted(style(store), BAR_START, y - 9, length));
+        body.append(
+            text(BAR_START + length + 4, y, "", figures.marked(metric, store).replace("*", "")));
+      }
     }
-    return file("Latency through faults", y + MARGIN, body.toString());
+    y += ROW + MARGIN;
+    body.append(text(MARGIN, y, "", "✓ Keelson is better than etcd. ✗ Keelson is worse."));
+    return file("Headline figures of etcd and Keelson", y + ROW, body.toString());
   }
 
-  private static List<Plot.Point> points(Run run) {
-    var points = new ArrayList<Plot.Point>();
-    for (double millis : run.found().figures().getOrDefault(Disruptions.SLOWEST, List.of())) {
-      double second = points.size() * (Disruptions.INTERVAL_MILLIS / 1e3);
-      points.add(new Plot.Point(second, millis > 0 ? millis : Double.NaN));
-    }
-    return points;
-  }
-
-  private static List<Plot.Mark> marks(Run run) {
-    return run.found().figures().keySet().stream()
-        .filter(title -> title.startsWith(Disruptions.BEGIN))
-        .map(title -> new Plot.Mark(run.value(title), title.substring(Disruptions.BEGIN.length())))
-        .toList();
-  }
-
-  private static String text(int x, int y, String style, String anchor, String words) {
-    return "<text class=\"%s\" x=\"%s\" y=\"%s\" text-anchor=\"%s\">%s</text>\n"
-        .formatted(style, x, y + 4, anchor, Markup.escaped(words));
-  }
-
-  private static String path(String style, int x, int y, String move) {
-    return "<path class=\"%s\" d=\"M%s %s%s\"/>\n".formatted(style, x, y, move);
-  }
-
-  /** The JVM's ring is larger, so that both stay visible at equal values. */
-  private static String dot(int x, int y, String store) {
-    return "<circle class=\"%s\" cx=\"%s\" cy=\"%s\" r=\"%s\"/>\n"
-        .formatted(style(store), x, y, store.equals(Store.NATIVE) ? 3.5 : 5.5);
+  private static String text(int x, int y, String style, String words) {
+    return "<text class=\"%s\" x=\"%s\" y=\"%s\">%s</text>\n"
+        .formatted(style, x, y, Markup.escaped(words));
   }
 
   private static String style(String store) {

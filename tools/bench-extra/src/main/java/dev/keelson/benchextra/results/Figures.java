@@ -35,9 +35,10 @@ record Figures(List<Run> runs) {
 
   /** Each round counts once, however many samples it has. Not numbers with too few rounds. */
   Spread spread(Step step, String store, String title) {
+    double divisor = title.endsWith("µs") ? 1e3 : 1; // The page shows milliseconds.
     double[] rounds =
         of(step, store).stream()
-            .mapToDouble(run -> run.value(title))
+            .mapToDouble(run -> run.value(title) / divisor)
             .filter(Double::isFinite)
             .toArray();
     return Spread.of(rounds.length < MIN_ROUNDS ? DoubleStream.empty() : DoubleStream.of(rounds));
@@ -76,6 +77,19 @@ record Figures(List<Run> runs) {
 
   boolean etcdBeats(Metric metric, String store) {
     return handicap(metric, store) > MARGIN;
+  }
+
+  boolean beatsEtcd(Metric metric, String store) {
+    return handicap(metric, store) < 1 / MARGIN;
+  }
+
+  /** The median with the mark of a win or a loss. */
+  String marked(Metric metric, String store) {
+    String median = number(median(metric, store));
+    if (etcdBeats(metric, store)) {
+      return "✗ " + median;
+    }
+    return beatsEtcd(metric, store) ? "**✓ " + median + "**" : median;
   }
 
   boolean isLoss(Metric metric) {

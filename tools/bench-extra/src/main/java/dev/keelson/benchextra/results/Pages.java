@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Writes the results page, its plots and raw data, and the table in the README. */
+/** Writes the results page, its plot and raw data, and the table in the README. */
 final class Pages {
   private static final Pattern TABLE =
       Pattern.compile("(?s)(?<=<!-- results -->\n).*?(?=<!-- end -->)");
@@ -35,13 +35,7 @@ final class Pages {
     var page = new ResultsMarkdown(figures, losses);
     Path raw = Files.createDirectories(out.resolve("docs/results")).resolve("runs.jsonl");
     Files.writeString(raw, RawData.lines(figures.runs()));
-    var charts = new Charts(figures);
-    Files.writeString(raw.resolveSibling("ratios.svg"), charts.ratios());
-    if (charts.hasTimeline()) {
-      Files.writeString(raw.resolveSibling("timeline.svg"), charts.timeline());
-    } else {
-      Files.deleteIfExists(raw.resolveSibling("timeline.svg"));
-    }
+    Files.writeString(raw.resolveSibling("headlines.svg"), new Charts(figures).headlines());
     String table = Matcher.quoteReplacement(page.headlines());
     Files.writeString(
         out.resolve("README.md"), TABLE.matcher(Files.readString(readme)).replaceFirst(table));

@@ -17,64 +17,27 @@ import java.util.stream.Stream;
 record ResultsMarkdown(Figures figures, List<Loss> losses) {
   private static final double MAX_OTHER_LOAD = 0.1;
   private static final String NOT_MEASURED = "Not yet measured in three rounds.\n";
+  private static final String MARKS =
+      "**✓** means that Keelson is better than etcd by more than 10%, and ✗ that it is worse.";
 
   record Section(Step step, String heading, String method) {}
 
   static final List<Section> SECTIONS =
       List.of(
           new Section(
-              Step.TIMELINE,
-              "Latency through faults",
+              Step.STEADY,
+              "Steady state and recovery",
               """
-              One client writes to three members without TLS, and tries the next member after an
-              error or 1 s. The plot shows the first round. A script replaces etcd's lost member.
-
-              ![The slowest put over time, for each store](results/timeline.svg)
+              One member with mutual TLS stores 150,000 objects of 10 KiB, and receives
+              1,000 conditional writes per second. CPU time includes a compaction every 20 s.
+              [Recovery](internals/benchmarking.md#steady-state-and-recovery) is timed at 2 GiB.
               """),
           new Section(
               Step.PRODUCTION,
-              "Large objects with mutual TLS",
+              "Large objects",
               """
-              Three members store 45,000 objects of 10 KiB.
-              The kernel can still cache the files. Every member has a watcher during updates,
-              and a list reads all objects.
-              """),
-          new Section(
-              Step.STALLS,
-              "Slow disks",
-              """
-              For 15 s, one disk of three hangs, or delays each write and sync by 200 ms. etcd's Go
-              client makes 3,000 calls over mutual TLS.
-              """),
-          new Section(
-              Step.FLOOD,
-              "Floods",
-              """
-              A light client shares three members with 16 clients that list 19 MB, over mutual TLS.
-              """),
-          new Section(
-              Step.FAILOVER,
-              "Failover",
-              """
-              Three members without TLS. A crash is timed from `kill -9` to the next acknowledged
-              write. The other figures are the longest time without one.
-              """),
-          new Section(
-              Step.FAULTS,
-              "Fault comparison",
-              """
-              Up to five clients run through [the same faults](internals/benchmarking.md#faults) on
-              both stores. Figures are sums over a round. The silence of a fault is the
-              longest time without a response or an event, averaged over the kinds of calls and
-              watches. Lost writes and sessions are not counted for a fault that needed an operator.
-              Sums can hide [individual losses](operate/slow-members.md#where-etcd-does-better).
-              """),
-          new Section(
-              Step.LIGHT,
-              "Startup and light load",
-              """
-              Three new members without TLS idle, and then receive 200 transactions of 1.5 kB per
-              second. etcd's command is `etcdctl`.
+              Three members with mutual TLS store 45,000 objects of 10 KiB.
+              A list reads all objects.
               """),
           new Section(
               Step.PEAK,
@@ -84,10 +47,37 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
               warmed up first, so its members store more data.
               """),
           new Section(
-              Step.MAINTENANCE,
-              "Snapshots and deletes",
+              Step.FAILOVER,
+              "Failover",
               """
-              One member without TLS stores values of 256 bytes. A snapshot has 100,000.
+              Three members run without TLS. A crash is timed from `kill -9` to the next
+              acknowledged write. The other figures are the longest time without one.
+              """),
+          new Section(
+              Step.STALLS,
+              "Slow disks",
+              """
+              For 15 s, one disk of three delays each write and sync by 200 ms.
+              """),
+          new Section(
+              Step.FAULTS,
+              "Fault comparison",
+              """
+              Figures are sums over one round of [faults](internals/benchmarking.md#faults),
+              so they can hide [individual losses](operate/slow-members.md#where-etcd-does-better).
+              """),
+          new Section(
+              Step.LIGHT,
+              "Startup and light load",
+              """
+              Three new members without TLS idle, and then receive 200 transactions of 1.5 kB per
+              second.
+              """),
+          new Section(
+              Step.MAINTENANCE,
+              "Large deletes",
+              """
+              One request deletes values of 256 bytes on one member.
               """));
 
   String text() {
@@ -97,12 +87,13 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
 
     <!-- Generated by ./dev results. Do not edit. -->
 
+    %s%s
+    ![Bar chart of the headline figures of etcd and both Keelson builds](results/headlines.svg)
+
     %s
     Each figure is the median of at least three rounds, with their range in parentheses.
-    **Bold** marks where [etcd is more than 10%% better](#where-etcd-is-better).
-    If ranges overlap, a difference may be noise.
-    %s
-    ![Every median in the comparisons below, relative to etcd's](results/ratios.svg)
+    %s If ranges overlap, a difference may be noise.
+    Anonymous memory (`RssAnon`) is resident memory without the files that a member maps.
     %s
     ## Damage test
 
@@ -118,8 +109,10 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
     %s\
     """
         .formatted(
-            provenance() + missing(),
+            conclusions().summary(),
             warnings(),
+            provenance() + missing(),
+            MARKS,
             SECTIONS.stream().map(this::section).collect(joining()),
             figures.has(Step.DAMAGE, Oracles.CASES) ? damage() : NOT_MEASURED,
             capacity.isMeasured() ? capacity.text() : NOT_MEASURED,
@@ -127,26 +120,31 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
             setup());
   }
 
-  String headlines() {
-    return "\n"
-        + header(Figures.STORES)
-        + headline(Metric.UPDATE, "Update of 10 KiB with mutual TLS at full load, CPU ms")
-        + headline(Metric.SLOW_FOLLOWER, "p99 latency with a slow follower disk, ms")
-        + headline(Metric.CRASH, "Failover after a leader crash, ms")
-        + headline(Metric.PUTS, "Puts per second, 256 bytes, no TLS")
-        + headline(Metric.GETS, "Linearizable gets per second, 256 bytes, no TLS")
-        + headline(Metric.FIRST_P99, "p99 latency in the first 10 s of a light load, ms")
-        + headline(Metric.IDLE_MEMORY, "Memory of an idle member, MiB")
-        + "\n"
-        + provenance()
-        + "\n"
-        + warnings();
+  private Conclusions conclusions() {
+    return new Conclusions(figures, losses);
   }
 
-  private String headline(Metric metric, String label) {
-    return figures.has(metric)
-        ? comparison(label, Figures.STORES, store -> number(figures.median(metric, store)))
-        : "";
+  String headlines() {
+    var rows =
+        Headline.measuredIn(figures).stream()
+            .map(
+                one ->
+                    comparison(
+                        one.label(), Figures.STORES, store -> figures.marked(one.metric(), store)));
+    return """
+
+    %s
+    %s
+    %s
+    All members and clients shared %s cores.
+    %s\
+    """
+        .formatted(
+            header(Figures.STORES) + rows.collect(joining()),
+            MARKS,
+            provenance(),
+            plain(figures.origins().getLast().machine()).replaceFirst(" .*", ""),
+            warnings());
   }
 
   private String provenance() {
@@ -158,11 +156,12 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
   private String missing() {
     var missing = new ArrayList<String>();
     SECTIONS.stream()
-        .filter(section -> !Metric.of(section.step).stream().allMatch(figures::has))
-        .map(Section::heading)
-        .forEach(
-            heading ->
-                missing.add(Character.toLowerCase(heading.charAt(0)) + heading.substring(1)));
+        .filter(section -> Metric.of(section.step).stream().noneMatch(figures::has))
+        .forEach(section -> missing.add(Conclusions.uncapitalized(section.heading)));
+    if (Stream.of(Metric.values())
+        .noneMatch(metric -> metric.title.endsWith("anonymous MiB") && figures.has(metric))) {
+      missing.add("anonymous memory");
+    }
     if (!figures.has(Step.DAMAGE, Oracles.CASES)) {
       missing.add("damage test");
     }
@@ -197,19 +196,13 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
 
   private String section(Section section) {
     var metrics = Metric.of(section.step).stream().filter(figures::has).toList();
-    String heading = "\n## " + section.heading + "\n\n";
     if (metrics.isEmpty()) {
-      return heading + NOT_MEASURED;
+      return "";
     }
-    String conclusion =
-        "Native Keelson leads etcd in %d of %d figures and trails in %d.\n"
-            .formatted(
-                metrics.stream()
-                    .filter(one -> figures.handicap(one, NATIVE) < 1 / Figures.MARGIN)
-                    .count(),
-                metrics.size(),
-                metrics.stream().filter(one -> figures.etcdBeats(one, NATIVE)).count());
-    var stores = section.step.stores();
+    var stores =
+        Figures.STORES.stream()
+            .filter(store -> Double.isFinite(figures.median(metrics.getFirst(), store)))
+            .toList();
     var rows =
         metrics.stream()
             .map(metric -> comparison(metric.label, stores, store -> cell(metric, store)));
@@ -217,18 +210,19 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
     if (section.step == Step.FAULTS) {
       table += totals(Step.FAULTS, "Faults", "Lost writes and watch events in all rounds");
     }
-    return heading + conclusion + section.method + "\n" + table;
+    return "\n## %s\n\n%s\n%s\n%s"
+        .formatted(section.heading, conclusions().section(metrics), section.method, table);
   }
 
   private String damage() {
-    return """
-    The [damage test](internals/benchmarking.md#damage-test) corrupts, truncates or deletes one
-    file of one member under load. In about 40% of the cases, other members are also killed.
-    A case needs an operator unless all three members end healthy
-    and equal. Keelson scrubs its files every second here. etcd has no automatic repair, and its
-    optional corruption checks are off.
+    return conclusions().damage()
+        + """
 
-    """
+        The [damage test](internals/benchmarking.md#damage-test) corrupts, truncates or deletes one
+        file of one member under load. Keelson scrubs its files every second here. etcd has no
+        automatic repair, and its optional corruption checks are off.
+
+        """
         + header(Step.DAMAGE.stores())
         + totals(Step.DAMAGE, "Cases", "Of these, a serving member lacked an acknowledged write");
   }
@@ -248,8 +242,8 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
 
   private String cell(Metric metric, String store) {
     var spread = figures.spread(metric.step, store, metric.title);
-    return (figures.etcdBeats(metric, store) ? "**%s** (%s–%s)" : "%s (%s–%s)")
-        .formatted(number(spread.median()), number(spread.min()), number(spread.max()));
+    return "%s (%s–%s)"
+        .formatted(figures.marked(metric, store), number(spread.min()), number(spread.max()));
   }
 
   /** A known loss is listed only if these runs show it. */

@@ -8,15 +8,14 @@ import java.util.Locale;
 
 /** The parts of a round, in their order. {@link Oracles} runs those without loads of the suite. */
 enum Step {
+  STEADY("steady-state", 5, ""),
   PRODUCTION("production", 1, ""),
-  STALLS("stalls", 1, ""),
-  FLOOD("floods-cluster", 2, ""),
+  STALLS("stalls", 1, "--no-hung-disks"),
   FAILOVER("leader-killed,faults", 1, "--kills=5"),
   LIGHT("light,get-command", 3, ""),
   PEAK("get,put", 3, "--warm"),
-  MAINTENANCE("deletes,snapshots", 1, "--keys=100000"),
+  MAINTENANCE("deletes", 1, "--keys=100000"),
   CAPACITY("capacity", 15, ""),
-  TIMELINE("disruptions", 1, "--keys=100000"),
   FAULTS("", 0, ""),
   DAMAGE("", 0, "");
 
@@ -34,7 +33,7 @@ enum Step {
   List<String> stores() {
     return switch (this) {
       case CAPACITY -> List.of(Store.NATIVE);
-      case FAULTS, DAMAGE -> List.of(Subjects.ETCD, Store.NATIVE);
+      case STALLS, FAULTS, DAMAGE -> List.of(Subjects.ETCD, Store.NATIVE);
       default -> Figures.STORES;
     };
   }

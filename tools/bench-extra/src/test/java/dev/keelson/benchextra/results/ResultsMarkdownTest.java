@@ -6,7 +6,6 @@ import static dev.keelson.benchextra.results.Subjects.ETCD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import dev.keelson.bench.suite.Disruptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +46,7 @@ class ResultsMarkdownTest {
     found.add(prefix + "CPU of a member, cores", cores);
     found.add(prefix + "CPU of the busiest thread, cores", cores / 5);
     found.add(prefix + "peak memory of a member, MiB", 400);
+    found.add(prefix + "peak memory of a member, anonymous MiB", 200);
     found.add(prefix + "disk space of a member, MiB", 300);
     for (int round = 1; round <= 3; round++) {
       runs.add(Runs.of(Step.CAPACITY, round, NATIVE, found, 0, ""));
@@ -76,30 +76,52 @@ class ResultsMarkdownTest {
   }
 
   @Test
-  void ratiosPutWinsOnTheRightAndZerosOnTheAxis() {
-    compare(Metric.HUNG_FOLLOWER, 9, 0, 18);
-    compare(Metric.HUNG_LEADER, 0, 0, 5);
-    compare(Metric.PUTS, 100, 200, 100);
+  void barsAreScaledToTheLargestFigureAndMarked() {
+    compare(Metric.PUTS, 100, 200, 50);
 
-    assertThat(new Charts(new Figures(runs)).ratios().lines().filter(line -> line.contains("cx=")))
-        .map(line -> line.replaceAll(".*cx=\"(\\d+).*", "$1"))
-        .endsWith("725", "473", "515", "305", "557", "515");
+    assertThat(new Charts(new Figures(runs)).headlines())
+        .containsSubsequence("width=\"105\"", ">100<", "width=\"210\"", ">✓ 200<")
+        .containsSubsequence("width=\"53\"", ">✗ 50.0<")
+        .doesNotContain("Steady state", "NaN");
   }
 
   @Test
-  void timelineShowsTheFirstRoundEvenIfItWasRepeatedLast() throws IOException {
-    compare(Metric.DISK_LOST, 3, 2, 1);
-    for (var run : runs) {
-      List.of(2, 0, 900).forEach(millis -> run.found().add(Disruptions.SLOWEST, millis));
-      run.found().add(Disruptions.BEGIN + "fault " + run.round(), 0);
-    }
-    runs.add(runs.removeFirst());
+  void summaryHasFiveSentencesAndNamesTheLosses() {
+    List.of(Metric.UPDATE, Metric.STEADY_P99, Metric.CRASH, Metric.SLOW_FOLLOWER)
+        .forEach(metric -> compare(metric, 4, 2, 3));
+    compare(Metric.PUTS, 100, 200, 50);
+    compare(Metric.GETS, 100, 200, 200);
+    compare(Metric.IDLE_MEMORY, 100, 300, 500);
+    var losses = List.of(new Loss("Idle memory", List.of(Metric.IDLE_MEMORY), "", ""));
+    var conclusions = new Conclusions(new Figures(runs), losses);
+    assertThat(conclusions.summary()).hasLineCount(5).startsWith("At full load");
 
-    assertThat(page()).containsSubsequence("ratios.svg", "timeline.svg", "| Measurement");
-    assertThat(out.resolve("docs/results/timeline.svg"))
-        .content()
-        .contains("fault 1")
-        .doesNotContain("fault 2", "NaN");
+    compare(Metric.STEADY_CPU, 500, 250, 400);
+
+    assertThat(conclusions.summary())
+        .hasLineCount(5)
+        .startsWith("In the steady state, native Keelson needs 0.25 ms of CPU time per write")
+        .contains("(etcd: 0.50)", ") in idle memory.\n", "also wins in \"Puts/s\".");
+  }
+
+  @Test
+  void sectionStatesItsWinsAndLossesInWords() throws IOException {
+    compare(Metric.CRASH, 100, 105, 300);
+    compare(Metric.RESTART, 4, 2, 2);
+    compare(Metric.SAVE, 4, 4, 4);
+    compare(Metric.RESTORE, 4, 2, 2);
+    compare(Metric.STEADY_MEMORY, 400, 200, 200);
+    compare(Metric.STEADY_ANON, 100, 150, 150);
+
+    assertThat(page())
+        .contains("## Failover\n\nNative Keelson is within 10% of etcd.")
+        .contains(
+            """
+            Native Keelson is faster at restarts and restores. It uses less resident memory.
+            However, it uses more anonymous memory.
+            """)
+        .contains("| Resident memory, MiB | 400 (400–400) | **✓ 200** (200–200) |")
+        .contains("| Anonymous memory, MiB | 100 (100–100) | ✗ 150 (150–150) |");
   }
 
   @Test
@@ -108,7 +130,7 @@ class ResultsMarkdownTest {
 
     assertThat(page()).isEqualTo(Files.readString(Runs.ROOT.resolve("docs/results.md")));
     assertThat(out.resolve("README.md")).hasSameTextualContentAs(Runs.ROOT.resolve("README.md"));
-    String plot = "docs/results/ratios.svg";
+    String plot = "docs/results/headlines.svg";
     assertThat(Files.readString(out.resolve(plot)))
         .isEqualTo(Files.readString(Runs.ROOT.resolve(plot)));
   }
@@ -131,11 +153,11 @@ class ResultsMarkdownTest {
 
     assertThat(page.strip().split("\\s+", -1).length).isLessThanOrEqualTo(2_500);
     assertThat(page)
-        .containsSubsequence(
-            "runs failed in `production`", "over 10% of the CPU", "requests failed")
+        .containsSubsequence("runs failed in `steady`", "over 10% of the CPU", "requests failed")
         .containsSubsequence("## Large objects", "## Slow disks", "## Capacity", "## Where etcd")
         .doesNotContain("Not yet measured", "NaN");
-    assertThat(page.lines().filter(line -> line.contains("** ("))).hasSize(Metric.values().length);
+    assertThat(page.lines().filter(line -> line.matches("\\|.*✗.*")))
+        .hasSize(Metric.values().length);
   }
 
   @Test
@@ -148,8 +170,8 @@ class ResultsMarkdownTest {
 
     compare(Metric.CRASH, 3, 2, 1);
 
-    assertThat(page()).contains("## Full load\n\nNot yet measured").doesNotContain("Puts/s");
-    assertThat(out.resolve("README.md")).content().doesNotContain("Puts per second");
+    assertThat(page()).containsPattern("Not yet measured:.* full load;").doesNotContain("Puts/s");
+    assertThat(out.resolve("README.md")).content().doesNotContain("puts per second");
   }
 
   @Test
@@ -164,16 +186,16 @@ class ResultsMarkdownTest {
 
   @Test
   void onlyMeasuredLossesAreListed() throws IOException {
-    compare(Metric.FLOOD_RATE, 10, 20, 11);
+    compare(Metric.BULK_LOAD, 10, 5, 11);
     compare(Metric.IDLE_MEMORY, 100, 105, 500);
     compare(Metric.PUTS, 200, 100, 400);
-    compare(Metric.HUNG_LEADER, 0, 0, 5);
-    compare(Metric.FLOOD_ERRORS, 0, 0, 0);
+    compare(Metric.DISK_FAILURES, 0, 0, 5);
+    compare(Metric.DISK_STREAMS, 0, 0, 0);
 
     assertThat(page())
-        .contains("| 105 (105–105) | **500** (500–500) |", "| Idle memory | – | 5.0 |")
-        .doesNotContain("| Bulk load |", "| List floods |")
-        .contains("without a known cause: Hung leader disk, failed calls; Puts/s.");
+        .contains("| 105 (105–105) | ✗ 500 (500–500) |", "| Idle memory | – | 5.0 |")
+        .doesNotContain("| Bulk loads |", "| Ended streams |")
+        .contains("without a known cause: Puts/s; Disk stalls, failed calls.");
   }
 
   @Test
@@ -185,7 +207,8 @@ class ResultsMarkdownTest {
 
     assertThat(page())
         .contains(
-            "| 10,000 | 70,000 | 0.50 | 0.10 | 400 | 300 | 3,000 | Measured, **overloaded** |")
+            "| 10,000 | 70,000 | 0.50 | 0.10 | 400 (200) | 300 | 3,000 | Measured, **overloaded**"
+                + " |")
         .contains("| 12,000 | 84,000 | – | 0.50 | – | – | – | **Estimate** |");
   }
 
