@@ -8,8 +8,9 @@ import java.util.Locale;
 
 /** The parts of a round, in their order. {@link Oracles} runs those without loads of the suite. */
 enum Step {
-  STEADY("steady-state", 5, ""),
   PRODUCTION("production", 1, ""),
+  // This client's code is compiled during the step before.
+  STEADY("steady-state", 5, ""),
   STALLS("stalls", 1, "--no-hung-disks"),
   FAILOVER("leader-killed,faults", 1, "--kills=5"),
   LIGHT("light,get-command", 3, ""),

@@ -153,7 +153,8 @@ class ResultsMarkdownTest {
 
     assertThat(page.strip().split("\\s+", -1).length).isLessThanOrEqualTo(2_500);
     assertThat(page)
-        .containsSubsequence("runs failed in `steady`", "over 10% of the CPU", "requests failed")
+        .containsSubsequence(
+            "runs failed in `production`", "over 10% of the CPU", "requests failed")
         .containsSubsequence("## Large objects", "## Slow disks", "## Capacity", "## Where etcd")
         .doesNotContain("Not yet measured", "NaN");
     assertThat(page.lines().filter(line -> line.matches("\\|.*✗.*")))

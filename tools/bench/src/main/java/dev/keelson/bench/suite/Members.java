@@ -301,6 +301,13 @@ public final class Members {
         .collect(Collectors.joining());
   }
 
+  /** A member that has exited uses no CPU time or memory, which must not count as a result. */
+  void requireRunning() throws SuiteException {
+    if (!endings().isEmpty()) {
+      throw new SuiteException("cannot measure a member that has exited");
+    }
+  }
+
   /** The last lines, and the first ones: a usage text may follow what was wrong. */
   static String end(Path log) {
     var lines = lines(log);

@@ -115,7 +115,9 @@ final class ScenarioRun {
   }
 
   /** Reports a field of {@code /proc/PID/status} and the anonymous memory, for each member. */
-  void reportMemory(Reading.Section section, String description, Members on, String field) {
+  void reportMemory(Reading.Section section, String description, Members on, String field)
+      throws SuiteException {
+    on.requireRunning();
     int count = on.layout().count();
     report(Reading.of(section, description, "MiB"), on.memoryMiB(field) / count);
     report(Reading.anonymous(section, description), on.memoryMiB("RssAnon") / count);

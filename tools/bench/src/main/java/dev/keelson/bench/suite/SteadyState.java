@@ -166,6 +166,7 @@ record SteadyState(ScenarioRun run, Members member, Pods pods) {
         () -> {
           var before = member.cpuTime();
           Members.pause(1_000);
+          member.requireRunning();
           return member.cpuTime().minus(before).compareTo(IDLE) < 0;
         });
   }
