@@ -128,6 +128,7 @@ public final class KeelsonFeature implements Feature {
 
   private static void registerForJni(Class<?> type) {
     RuntimeJNIAccess.register(type);
+    RuntimeReflection.register(type.arrayType()); // for NewObjectArray
     RuntimeJNIAccess.register(type.getDeclaredFields());
     RuntimeJNIAccess.register(type.getDeclaredMethods());
     RuntimeJNIAccess.register(type.getDeclaredConstructors());

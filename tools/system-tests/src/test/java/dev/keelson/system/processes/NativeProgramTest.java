@@ -263,6 +263,19 @@ done
   }
 
   @Test
+  void compactedValuesAreRewrittenAutomatically() {
+    String script =
+        """
+        for _ in {1..8}; do head -c 500000 /dev/urandom | base64 | keelson put key; done
+        keelson compaction --physical 9
+        rewritten() { curl -fsS "$AT/metrics" | grep 'defrag_duration_seconds_count [1-9]'; }
+        retry rewritten
+        keelson get key --keys-only
+        """;
+    assertThat(onCluster(1, script)).contains("defrag_duration_seconds_count 1");
+  }
+
+  @Test
   void encryptedBackupsAreVerifiedAndRestored() {
     External.needsProgram("age-keygen");
     String recipient = bash(List.of(), "age-keygen -o key 2>/dev/null; age-keygen -y key").strip();
