@@ -1,6 +1,7 @@
 package dev.keelson.server.backup;
 
 import dev.keelson.api.backup.PartHead;
+import dev.keelson.server.backup.BackupPlace.Stored;
 import dev.keelson.server.backup.BackupRole.CancelledException;
 import dev.keelson.server.backup.Backups.Latest;
 import dev.keelson.server.backup.ChangeStream.Outcome;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +46,9 @@ final class BackupWriter {
 
   /** The streams of this cluster's timeline. */
   private final Set<String> ours = new HashSet<>();
+
+  /** All other streams that had a backup in the last listing. */
+  private Set<String> otherStreams = Set.of();
 
   /** Opened in the present role: another member may have continued the stream before that. */
   private Optional<ChangeStream> changes = Optional.empty();
@@ -143,12 +148,16 @@ final class BackupWriter {
 
   /** Does what is due; returns the nanoseconds until the next step. */
   long write() throws IOException {
+    var listed = BackupFile.list(place);
+    closeIfSuperseded(listed.keySet());
     if (!saveChanges()) {
       return SECOND_NANOS / 10;
     }
     var stream = changes.orElseThrow();
     var backups =
-        backups(ours::contains).stream().filter(file -> file.stream().equals(stream.id())).toList();
+        backups(listed, ours::contains).stream()
+            .filter(file -> file.stream().equals(stream.id()))
+            .toList();
     hasBackup = !backups.isEmpty();
     long due = schedule.nanosUntilDue(backups);
     long untilChanges = place.pace().changesSeconds() * SECOND_NANOS;
@@ -167,6 +176,19 @@ final class BackupWriter {
     return SECOND_NANOS;
   }
 
+  /**
+   * A cluster on a copy of these disks leaves no file in this stream if it must start another one,
+   * as with other keys. Its backup is then the only sign that the timeline has continued.
+   */
+  private void closeIfSuperseded(Set<BackupFile> listed) {
+    var others = new HashSet<String>();
+    listed.stream().map(BackupFile::stream).filter(id -> !ours.contains(id)).forEach(others::add);
+    if (changes.isPresent() && !otherStreams.containsAll(others)) {
+      closeStream();
+    }
+    otherStreams = others;
+  }
+
   private void reportDamage(Problem damage) {
     health.failedOnce();
     log.error(
@@ -177,8 +199,11 @@ final class BackupWriter {
 
   /** The backups of these streams. One from the future is not the latest: the clock was wrong. */
   List<BackupFile> backups(Predicate<String> streams) throws IOException {
+    return backups(BackupFile.list(place), streams);
+  }
+
+  private List<BackupFile> backups(Map<BackupFile, Stored> found, Predicate<String> streams) {
     long limit = source.epochSeconds().getAsLong() + ChangeStream.SKEW_SECONDS;
-    var found = BackupFile.list(place);
     found.keySet().removeIf(file -> !streams.test(file.stream()));
     latest =
         found.entrySet().stream()
