@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The worker that sums up the store by prefix ("keelson-usage"). It scans only after a change, in
- * steps of 5 ms, and uses about 1% of a core. Its results may be read by any thread.
+ * steps of 2 ms. It uses 0.2% of a core, or 1% while the store's size differs by over 10% from the
+ * last scan. Its results may be read by any thread.
  */
 public final class SpaceScan extends ReportingRound {
   public static final String WORKER = "keelson-usage";
@@ -30,8 +31,9 @@ public final class SpaceScan extends ReportingRound {
   private static final int KEPT_PREFIXES = 10_000;
   private static final long INTERVAL_NANOS = SECONDS.toNanos(10);
   private static final long EMPTY_INTERVAL_NANOS = SECONDS.toNanos(1);
-  private static final long STEP_NANOS = MILLISECONDS.toNanos(5);
-  private static final int PAUSE_PER_STEP = 99;
+  private static final long STEP_NANOS = MILLISECONDS.toNanos(2);
+  private static final int PAUSE_PER_STEP = 499;
+  private static final int OUTDATED_PAUSE_PER_STEP = 99;
 
   /** A step during which the process was paused must not stop the scan for hours. */
   private static final long MAX_PAUSE_NANOS = SECONDS.toNanos(5);
@@ -101,11 +103,20 @@ public final class SpaceScan extends ReportingRound {
     }
     var result = pass.step(view, () -> clock.nanoTime() - now.nanos() >= STEP_NANOS);
     if (result.isEmpty()) {
-      return Math.min((clock.nanoTime() - now.nanos()) * PAUSE_PER_STEP, MAX_PAUSE_NANOS);
+      int factor = isOutdated(now) ? OUTDATED_PAUSE_PER_STEP : PAUSE_PER_STEP;
+      return Math.min((clock.nanoTime() - now.nanos()) * factor, MAX_PAUSE_NANOS);
     }
     pass = null;
     publish(result.get());
     return INTERVAL_NANOS;
+  }
+
+  /** Writes that a compaction has offset since, as in a steady state, change few of the sums. */
+  private boolean isOutdated(StoreMark now) {
+    return trend
+        .map(known -> known.summary().mark().storedBytes())
+        .map(bytes -> Math.abs(now.storedBytes() - bytes) > bytes / 10)
+        .orElse(true);
   }
 
   private void publish(Summary summary) {

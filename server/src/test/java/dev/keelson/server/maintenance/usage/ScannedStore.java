@@ -94,10 +94,10 @@ final class ScannedStore implements AutoCloseable {
     store.commitBatch(new LogPosition(1, ++index));
   }
 
-  /** Lets time pass, and runs one step of the scan. */
-  void after(Duration time) {
+  /** Lets time pass, runs one step of the scan, and returns the pause until the next one. */
+  Duration after(Duration time) {
     nanos += time.toNanos();
-    scan.run();
+    return Duration.ofNanos(scan.run());
   }
 
   UsageResponse ask(UsageRequest request) {

@@ -71,6 +71,21 @@ class SpaceScanTest {
   }
 
   @Test
+  void scanSlowsDownWhileTheSizeIsStable() {
+    for (int i = 0; i < 3_000; i++) {
+      store.put("/app/" + i, 100);
+    }
+    store.after(MINUTE);
+    store.tickNanos = Duration.ofMillis(2).toNanos();
+    store.put("/app/small", 1);
+    var stable = store.after(MINUTE);
+
+    store.put("/import/large", 100_000);
+
+    assertThat(store.after(MINUTE)).isLessThanOrEqualTo(stable.dividedBy(5));
+  }
+
+  @Test
   void aFinishedBulkLoadIsNoTrend() {
     everyMinute(3, minute -> store.put("/import/" + minute, 1_000_000));
     assertThat(store.scan.forecast()).isPresent();
