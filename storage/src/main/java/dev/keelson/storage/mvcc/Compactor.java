@@ -70,6 +70,7 @@ public final class Compactor {
    */
   void beginImported(long compactRevision) {
     progress = CompactionProgress.interrupted(compactRevision);
+    sweep = new HistorySweep(compactRevision); // examining all changes would read every value
     var record = new EngineBatch();
     record.put(Family.META, MetaKeys.COMPACTION.toArray(), progress.encode());
     engine.write(record);

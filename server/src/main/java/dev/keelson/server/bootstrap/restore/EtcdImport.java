@@ -8,6 +8,7 @@ import dev.keelson.raft.Bytes;
 import dev.keelson.server.backup.HistoryOrder;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.state.apply.StateImport;
+import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.auth.AuthImport;
 import dev.keelson.server.state.quota.QuotaRules;
 import dev.keelson.storage.mvcc.HistoryImport;
@@ -113,7 +114,7 @@ public final class EtcdImport {
         kv.getCreateRevision(),
         kv.getModRevision(),
         kv.getVersion(),
-        Bytes.wrap(kv.getValue().toByteArray()),
+        WireBytes.of(kv.getValue()),
         kv.getLease());
   }
 }
