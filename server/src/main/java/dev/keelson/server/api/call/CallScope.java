@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lifetime of one call, as its handler sees it. Work that is passed to another thread or queue
  * through the scope keeps the call's memory charged until it has run, even if the call ends first.
- * Handlers never charge or release memory. Thread-safe.
+ * The scope also releases what a handler has charged. Thread-safe.
  */
 public interface CallScope {
   /** Whether the client no longer waits: it has canceled, timed out or disconnected. */

@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
  * Looks once a second which workers make progress ("keelson-watchdog"). A thread that dies ends the
  * member at once (OV-oom); a thread that hangs does not, as it may only wait for a disk that comes
  * back. It shows in the log, in the health of the member and in its metrics, so that clients turn
- * to other members and operators see it. A leader that hangs steps down by itself ({@code
- * ReplicaLoop}).
+ * to other members and operators see it. The health policy decides whether a leader steps down.
  */
 public final class Watchdog extends ReportingRound implements AutoCloseable {
   static final long LOOK_NANOS = 1_000_000_000;

@@ -198,7 +198,7 @@ class ExhaustiveReplicaTest {
     int visited = Exploration.run(model);
 
     assertThat(model.reached()).containsAll(departures);
-    assertThat(visited).as("states, also listed in docs/internals/testing.md").isEqualTo(states);
+    assertThat(visited).as("states").isEqualTo(states);
   }
 
   static Stream<Arguments> mutants() {
