@@ -34,10 +34,12 @@ public final class StateImport {
   private final MvccStore store;
   private final Applier applier;
   private final List<QuotaRule> quotas;
+  private final boolean hasPeers;
   private final TimelineInfo.Builder origin =
       TimelineInfo.newBuilder().setCause(TimelineInfo.Cause.TAKEOVER);
 
-  private StateImport(MvccStore store, Applier applier, List<QuotaRule> quotas) {
+  private StateImport(MvccStore store, Applier applier, List<QuotaRule> quotas, boolean hasPeers) {
+    this.hasPeers = hasPeers;
     this.store = store;
     this.applier = applier;
     this.quotas = List.copyOf(quotas);
@@ -66,7 +68,7 @@ public final class StateImport {
             VersionRegister.load(store),
             QuotaRegister.load(store),
             PendingAnswers.fittingTheHeap());
-    return new StateImport(store, applier, quotas);
+    return new StateImport(store, applier, quotas, members.members().size() > 1);
   }
 
   /** Runs a command of the other log, in its order. What is refused here, etcd has refused too. */
@@ -118,12 +120,13 @@ public final class StateImport {
     // Otherwise the compacted versions would count against the quota at the first start.
     while (store.compactor().step()) {}
     var position = new LogPosition(1, store.revision());
-    boolean isRestored = origin.getCause() == TimelineInfo.Cause.RESTORE;
+    // The hash reads all values again, and only members that were restored together compare it.
+    boolean isCompared = origin.getCause() == TimelineInfo.Cause.RESTORE && hasPeers;
     TimelineWriter.imported(
         store,
         position,
         origin.build(),
-        isRestored ? Optional.of(restoredState()) : Optional.empty());
+        isCompared ? Optional.of(restoredState()) : Optional.empty());
     var unused = store.takeStateHash(position); // members compare what they change from here on
     store.commitBatch(position);
     store.flush();
