@@ -52,6 +52,7 @@ describe('console.IncidentTest', () => {
   it('three clicks lead from the growing prefix to its limited writer', async () => {
     const growing = tab.role('region', 'What fills the store').getByRole('link', { name: '/reports/' });
     await growing.waitFor();
+    await tab.sees(/In \d+ (second|minute)/, 'th');
     assert.equal(await tab.page.title(), 'Overview · demo · Keelson');
     await picture('overview');
     await growing.click();

@@ -78,7 +78,7 @@ export const scenarios = {
     await root.put('/full/key', '');
     await root.call('keelson/quota/set', { rule: { pattern: '/full/', max_keys: 1 } });
     await tab.go('#overview');
-    const finding = tab.page.locator('.notice', { hasText: 'quota /full/' });
+    const finding = tab.page.locator('.notice', { hasText: 'The quota /full/' });
     const more = tab.button(/more finding/);
     await eventually(async () => {
       if (await more.count()) await more.click({ timeout: 1000 });

@@ -16,7 +16,7 @@ const SHOWN_AT_FIRST = 2;
 export const toneOf = (level) => (level === 'ACT_NOW' ? 'bad' : level === 'WARNING' ? 'warn' : 'quiet');
 
 /** @param {Api.Finding} finding */
-const sentence = ({ about, problem }) => html`<b>${about === 'cluster' ? 'The cluster' : safe(about)}</b> ${safe(problem)}.`;
+const sentence = ({ about, problem }) => html`<b>${/^(cluster$|quota )/.test(about ?? '') && 'The '}${safe(about)}</b> ${safe(problem)}.`;
 
 /** @param {{findings: Api.Finding[]}} props */
 export function Findings({ findings }) {

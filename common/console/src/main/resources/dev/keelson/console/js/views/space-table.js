@@ -16,9 +16,9 @@ export const bytesOf = (space) => num(space?.live_bytes) + num(space?.history_by
 export const countedAgo = ({ age_millis }) =>
   num(age_millis) < 2000 ? 'counted just now' : `counted ${duration(num(age_millis) / 1000)} ago`;
 
-/** @param {Api.Space | undefined} space @param {Api.Usage} usage */
-export const hourlyGrowth = (space, { growth_seconds }) =>
-  space?.growth_bytes === undefined || !growth_seconds ? '–' : growth((num(space.growth_bytes) * 3600) / num(growth_seconds));
+/** Not scaled to an hour, which would turn one load into a trend. @param {Api.Space | undefined} space @param {Api.Usage} usage */
+export const measuredGrowth = (space, { growth_seconds }) =>
+  space?.growth_bytes === undefined || !growth_seconds ? '–' : growth(space.growth_bytes);
 
 /** Whether the growth of this prefix will fill the store within a week. @param {Api.Space | undefined} space @param {Api.Usage} usage */
 function fillsStore(space, { store }) {
@@ -42,7 +42,7 @@ export function spaceTable(prefix, usage, target = (child) => link('usage', { pr
     });
   if (bytesOf(usage.direct)) rows.push({ space: usage.direct, name: html`<span class="dim">Keys at this level</span>` });
   if (rows.length === 0)
-    return html`<${Empty} name="usage" title="No keys counted" text="New keys are included in the next scan, of the store." />`;
+    return html`<${Empty} name="usage" title="No keys counted" text="New keys are included in the next scan of the store." />`;
 
   const largest = Math.max(...rows.map((row) => bytesOf(row.space)));
   const width = (/** @type {string | undefined} */ bytes) => ({ width: `${(100 * num(bytes)) / largest}%` });
@@ -59,8 +59,8 @@ export function spaceTable(prefix, usage, target = (child) => link('usage', { pr
     ],
     ['Size', ({ space }) => size(bytesOf(space)), 'n'],
     [
-      'Per hour',
-      ({ space }) => html`<span class=${classes(fillsStore(space, usage) && 'warn toned')}>${hourlyGrowth(space, usage)}</span>`,
+      usage.growth_seconds ? `In ${duration(num(usage.growth_seconds))}` : 'Growth',
+      ({ space }) => html`<span class=${classes(fillsStore(space, usage) && 'warn toned')}>${measuredGrowth(space, usage)}</span>`,
       'n dim optional',
     ],
   ]);

@@ -13,7 +13,7 @@ import { keyText } from '../parts/text.js';
 import { ClientQuotas } from './client-quotas.js';
 import { HeatMap } from './heat-map.js';
 import { Quotas } from './quotas.js';
-import { countedAgo, hourlyGrowth, keySizeTable, spaceTable } from './space-table.js';
+import { countedAgo, keySizeTable, measuredGrowth, spaceTable } from './space-table.js';
 import { Writers } from './writers.js';
 
 /** @param {import('../core/bytes.js').Bytes} prefix */
@@ -33,8 +33,8 @@ function totals(level) {
     ['Live', size(total?.live_bytes), 'current versions'],
     ['History', size(total?.history_bytes), 'freed by compaction'],
     [
-      'Growth per hour',
-      hourlyGrowth(total, level),
+      'Growth',
+      measuredGrowth(total, level),
       level.growth_seconds ? `over the last ${duration(num(level.growth_seconds))}` : 'known after two scans',
     ],
   ];
