@@ -20,9 +20,6 @@ record Oracles(Shell shell, String etcd, String keelson) {
   static final String OPERATOR = "needed an operator";
   static final String LOST_WRITES = "lost writes";
 
-  /** Omits the stalls of the whole data directory, which repeat the schedule of the WAL stalls. */
-  private static final String FAULTS = "^(wal|partition|pause|kill|rolling)";
-
   private static final String CHECK_PROGRAMS =
       "PATH=$PATH:/usr/sbin bash -c 'hash go cargo ip nft haproxy'"
           + " && /usr/bin/python3 -c 'import grpc'";
@@ -30,9 +27,7 @@ record Oracles(Shell shell, String etcd, String keelson) {
   /** Without the store and the seed. */
   static String command(Step step, boolean smoke) {
     return step == Step.FAULTS
-        ? "./dev faults --rounds=1 --faults="
-            + quoted(FAULTS)
-            + (smoke ? " --sample --long=3s --warmup=0s" : "")
+        ? "./dev faults --rounds=1" + (smoke ? " --sample --long=3s --warmup=0s" : "")
         : "tools/build/compare-damage.sh -Dkeelson.cases=" + (smoke ? 2 : 12);
   }
 
