@@ -109,7 +109,9 @@ final class LogWriter implements AutoCloseable {
     hardState = newHardState;
     records.hardState(hardState, durableEnd);
     unsynced = true;
-    if (!nextSegmentRequested && output.end() > config.segmentBytes() / 2) {
+    if (!nextSegmentRequested
+        && output.end() > config.segmentBytes() / 2
+        && !output.hasLargeSyncs()) {
       nextSegmentRequested = true;
       source.expectDemand();
     }

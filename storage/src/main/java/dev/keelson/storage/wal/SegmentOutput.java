@@ -13,6 +13,8 @@ final class SegmentOutput implements AutoCloseable {
   private final ByteBuffer buffer;
   private final ByteBuffer zeros;
   private final WalConfig config;
+  private final long start;
+  private long syncs;
   private long flushedEnd;
   private long allocatedEnd;
 
@@ -23,6 +25,7 @@ final class SegmentOutput implements AutoCloseable {
     this.buffer = buffers.batch();
     this.zeros = buffers.zeros();
     this.config = config;
+    this.start = end;
     this.flushedEnd = end;
     this.allocatedEnd = file.size();
     clearBuffer();
@@ -77,8 +80,15 @@ final class SegmentOutput implements AutoCloseable {
     clearBuffer();
     if (end > allocatedEnd) {
       allocatedEnd = end;
-      allocate();
+      if (!hasLargeSyncs()) {
+        allocate();
+      }
     }
+  }
+
+  /** Zeros would double such writes, which costs more than changing the file's size. */
+  boolean hasLargeSyncs() {
+    return (end() - start) / (syncs + 1) >= config.allocationBytes() / 4;
   }
 
   /** Writes the next step of zeros, up to the segment's maximum. */
@@ -95,6 +105,7 @@ final class SegmentOutput implements AutoCloseable {
   void sync() throws IOException {
     flush();
     file.syncData();
+    syncs++;
   }
 
   @Override

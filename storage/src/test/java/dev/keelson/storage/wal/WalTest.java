@@ -5,6 +5,7 @@ import static dev.keelson.storage.wal.LogEntries.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.FaultPlan;
 import dev.keelson.machine.testing.FaultPlan.Operation;
@@ -57,6 +58,36 @@ class WalTest {
     Wal reopened = open();
     assertThat(all(reopened)).isEqualTo(entries(1, 1, 3, 10));
     assertThat(reopened.hardState()).isEqualTo(new HardState(1, 2, 1));
+  }
+
+  @Test
+  void largeAppendsAreNotPrecededByZerosUntilSmallOnesFollow() throws IOException {
+    var config = WalConfig.DEFAULT.withAllocationBytes(16 << 10);
+    Wal wal = Wal.open(disk, DIRECTORY, IDENTITY, config);
+    var segment =
+        DIRECTORY.resolve(
+            disk.list(DIRECTORY).stream()
+                .filter(name -> name.endsWith(".wal"))
+                .findAny()
+                .orElseThrow());
+    long index = 0;
+    for (; index < 50; index++) {
+      wal.append(List.of(entry(1, index + 1, index < 5 ? 10_000 : 8)), new HardState(1, 0, 0));
+      wal.sync();
+      if (index == 4) {
+        assertThat(sizeOf(segment)).isEqualTo(wal.writer().end());
+      }
+    }
+    assertThat(sizeOf(segment)).isEqualTo(64 << 10);
+
+    disk.powerLoss(Survival.NOTHING);
+    assertThat(Wal.open(disk, DIRECTORY, IDENTITY, config).lastIndex()).isEqualTo(index);
+  }
+
+  private long sizeOf(Path path) throws IOException {
+    try (var file = disk.open(path, Disk.Mode.READ)) {
+      return file.size();
+    }
   }
 
   @Test
