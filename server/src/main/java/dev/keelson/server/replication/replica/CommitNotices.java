@@ -30,10 +30,15 @@ final class CommitNotices {
   /** Called at the end of each round. */
   void committed(long index, long roundNanos) {
     if (index != commitIndex) {
-      frequent = commitIndex >= 0 && roundNanos - commitNanos < MAX_DELAY_NANOS;
+      frequent = areFrequent(roundNanos);
       commitIndex = index;
       commitNanos = roundNanos;
     }
+  }
+
+  /** Whether a commit in this round follows the previous one closely. */
+  boolean areFrequent(long roundNanos) {
+    return commitIndex >= 0 && roundNanos - commitNanos < MAX_DELAY_NANOS;
   }
 
   boolean mayWait(Message.AppendRequest append) {
