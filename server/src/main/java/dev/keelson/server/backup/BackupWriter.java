@@ -47,8 +47,8 @@ final class BackupWriter {
   /** The streams of this cluster's timeline. */
   private final Set<String> ours = new HashSet<>();
 
-  /** All other streams that had a backup in the last listing. */
-  private Set<String> otherStreams = Set.of();
+  /** The streams of all timelines when this writer chose its own. */
+  private Set<String> streamsAtChoice = Set.of();
 
   /** Opened in the present role: another member may have continued the stream before that. */
   private Optional<ChangeStream> changes = Optional.empty();
@@ -148,6 +148,9 @@ final class BackupWriter {
 
   /** Does what is due; returns the nanoseconds until the next step. */
   long write() throws IOException {
+    if (changes.isEmpty() && !openStream()) {
+      return SECOND_NANOS / 10;
+    }
     var listed = BackupFile.list(place);
     closeIfSuperseded(listed.keySet());
     if (!saveChanges()) {
@@ -181,12 +184,11 @@ final class BackupWriter {
    * as with other keys. Its backup is then the only sign that the timeline has continued.
    */
   private void closeIfSuperseded(Set<BackupFile> listed) {
-    var others = new HashSet<String>();
-    listed.stream().map(BackupFile::stream).filter(id -> !ours.contains(id)).forEach(others::add);
-    if (changes.isPresent() && !otherStreams.containsAll(others)) {
+    if (listed.stream()
+        .map(BackupFile::stream)
+        .anyMatch(id -> !ours.contains(id) && !streamsAtChoice.contains(id))) {
       closeStream();
     }
-    otherStreams = others;
   }
 
   private void reportDamage(Problem damage) {
@@ -246,6 +248,7 @@ final class BackupWriter {
     choice = changes.isPresent() ? Optional.empty() : Optional.of(deciding);
     schedule.reset();
     changes.ifPresent(check::streamOpened);
+    streamsAtChoice = deciding.allStreams();
     ours.clear();
     changes.map(deciding::streamsBefore).ifPresent(ours::addAll);
     return changes.isPresent();

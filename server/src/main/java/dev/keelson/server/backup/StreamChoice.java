@@ -1,6 +1,7 @@
 package dev.keelson.server.backup;
 
 import static java.util.stream.Collectors.partitioningBy;
+import static java.util.stream.Collectors.toSet;
 
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.api.timeline.TimelineInfo;
@@ -10,11 +11,13 @@ import dev.keelson.server.state.timeline.StoreTimeline.Relation;
 import dev.keelson.storage.mvcc.StoreContent;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -138,6 +141,14 @@ final class StreamChoice {
         .toList();
   }
 
+  /** The IDs of the streams that the location had of any timeline. */
+  Set<String> allStreams() {
+    return timelines.all().stream()
+        .flatMap(timeline -> timeline.streams().stream())
+        .map(SavedStream::id)
+        .collect(toSet());
+  }
+
   /** Looking at the timelines of known writers first saves reads. */
   private Optional<Timeline> ownTimeline(StoreTimeline store) throws IOException {
     var byWriter = timelines.all().stream().collect(partitioningBy(this::hasKnownWriter));
@@ -155,7 +166,9 @@ final class StreamChoice {
     var used = Optional.<Timeline>empty();
     for (Timeline timeline : candidates) {
       var saved = endsOf(timeline);
-      if (!saved.isEmpty() && isIncluded(saved.getLast(), store)) {
+      if (!saved.isEmpty()
+          && isIncluded(saved.getLast(), store)
+          && !isContinuedByOther(saved, store)) {
         included.put(saved.getLast(), timeline);
         if (lastUsed.filter(stream -> timeline.hasId(stream.timeline())).isPresent()) {
           used = Optional.of(timeline);
@@ -169,6 +182,16 @@ final class StreamChoice {
       }
     }
     return Optional.ofNullable(included.lastEntry()).map(Map.Entry::getValue);
+  }
+
+  /** The newest stream can be that of a disk copy, although this cluster has saved more since. */
+  private static boolean isContinuedByOther(List<End> saved, StoreTimeline store) {
+    var newest =
+        Collections.max(
+            saved, Comparator.comparingInt(end -> end.stream.identity().getStreamNumber()));
+    var head = newest.saved.head();
+    return head.hasPoint()
+        && Set.of(Relation.EXCLUDED, Relation.AHEAD).contains(store.relationOf(head.getPoint()));
   }
 
   private boolean hasKnownWriter(Timeline timeline) {

@@ -20,6 +20,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A writer resumes a stream in a bucket, where a placeholder takes the next file number. */
 class ResumedStreamTest implements OperatedCluster.Site {
@@ -90,6 +92,38 @@ class ResumedStreamTest implements OperatedCluster.Site {
       saveAfter(cluster, 1);
 
       assertThatThrownBy(() -> restore(new Wanted.AtTime(time))).hasMessageContaining(" lacks ");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void diskCopyWithOtherKeysDoesNotShareTheTimeline(boolean writesDuringUpload) throws IOException {
+    recipients = AgeKey.generate(folder.resolve("key")).recipients();
+    try (var original = OperatedCluster.bootstrap(this)) {
+      writeUpTo(original, 5);
+      saveAfter(original, 1);
+      saveAfter(original, 60);
+      recipients = AgeKey.generate(folder.resolve("other")).recipients();
+      try (var copy = original.copied(0, OptionalLong.empty())) {
+        saveAfter(copy, 1);
+        saveAfter(copy, 1);
+        if (writesDuringUpload) {
+          var backup = folder.resolve("bucket").resolve(BackupFile.list(bucket()).lastKey().name());
+          Files.move(backup, folder.resolve("late"));
+          writeUpTo(original, 20);
+          saveAfter(original, 60);
+          Files.move(folder.resolve("late"), backup);
+        }
+        for (int i = 0; i < 3; i++) {
+          writeUpTo(original, 22 + i);
+          saveAfter(original, 60);
+          writeUpTo(copy, 10 + i);
+          saveAfter(copy, 60);
+        }
+
+        assertThat(original.leader().backups.status().timeline().getId())
+            .isNotEqualTo(copy.leader().backups.status().timeline().getId());
+      }
     }
   }
 
