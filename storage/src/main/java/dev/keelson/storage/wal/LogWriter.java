@@ -109,11 +109,13 @@ final class LogWriter implements AutoCloseable {
     hardState = newHardState;
     records.hardState(hardState, durableEnd);
     unsynced = true;
-    if (!nextSegmentRequested
-        && output.end() > config.segmentBytes() / 2
-        && !output.hasLargeSyncs()) {
-      nextSegmentRequested = true;
-      source.expectDemand();
+    if (!nextSegmentRequested && output.end() > config.segmentBytes() / 2) {
+      nextSegmentRequested = !output.hasLargeSyncs();
+      if (nextSegmentRequested) {
+        source.expectDemand();
+      } else {
+        source.expectDeletions();
+      }
     }
     done();
   }

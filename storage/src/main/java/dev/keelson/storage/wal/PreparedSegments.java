@@ -68,9 +68,13 @@ final class PreparedSegments implements SegmentSource, Round {
       return;
     }
     wanted = true;
-    if (started) {
-      worker.wake();
-    } else {
+    expectDeletions();
+    worker.wake();
+  }
+
+  @Override
+  public void expectDeletions() {
+    if (!started) {
       started = true;
       worker.start(this);
     }

@@ -18,6 +18,9 @@ interface SegmentSource extends AutoCloseable {
   /** The present segment is half full: the next one will be needed soon. */
   void expectDemand();
 
+  /** As {@link #expectDemand}, if the next segment needs no zeros. */
+  default void expectDeletions() {}
+
   /** Deletes a segment. Its disk space may become free a little later. */
   void delete(Path segment) throws IOException;
 

@@ -24,7 +24,7 @@ class PreparedSegmentsTest {
     var worker = new ManualWorker();
     var config = WalConfig.DEFAULT.withSegmentBytes(1 << 10);
     try (var source = new PreparedSegments(new PosixDisk(), directory, config, _ -> {}, worker)) {
-      source.expectDemand();
+      source.expectDeletions();
       for (int i = 0; i < 10; i++) {
         source.delete(Files.createFile(directory.resolve(i + ".wal")));
       }
