@@ -90,16 +90,6 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
   }
 
   @Override
-  public void applySoon(List<Entry> committed) {
-    loop.submitWithoutHurry(committed);
-  }
-
-  @Override
-  public void hurry() {
-    loop.hurry();
-  }
-
-  @Override
   public void install(SnapshotDescriptor snapshot) {
     loop.switchStore(
         () -> {

@@ -30,15 +30,10 @@ final class CommitNotices {
   /** Called at the end of each round. */
   void committed(long index, long roundNanos) {
     if (index != commitIndex) {
-      frequent = areFrequent(roundNanos);
+      frequent = commitIndex >= 0 && roundNanos - commitNanos < MAX_DELAY_NANOS;
       commitIndex = index;
       commitNanos = roundNanos;
     }
-  }
-
-  /** Whether a commit in this round follows the previous one closely. */
-  boolean areFrequent(long roundNanos) {
-    return commitIndex >= 0 && roundNanos - commitNanos < MAX_DELAY_NANOS;
   }
 
   boolean mayWait(Message.AppendRequest append) {

@@ -6,7 +6,6 @@ import dev.keelson.machine.work.Round;
 import dev.keelson.raft.Consensus;
 import dev.keelson.raft.Effect;
 import dev.keelson.raft.Entry;
-import dev.keelson.raft.EntryType;
 import dev.keelson.raft.Input;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.Output;
@@ -63,7 +62,6 @@ public final class ReplicaLoop implements AutoCloseable {
   private final ArrayDeque<List<Entry>> unapplied = new ArrayDeque<>();
   private List<Proposal> offering = List.of();
   private RaftStatus status;
-  private long roundNanos;
   private long persistedSeen;
   private long bytesSinceSync;
   private long appliedSeen;
@@ -142,16 +140,12 @@ public final class ReplicaLoop implements AutoCloseable {
         work.gather();
         measures.gathered(work.size());
         long nowNanos = clock.nanoTime();
-        roundNanos = nowNanos;
         stepAll(work, nowNanos);
         notices.committed(status.commitIndex(), nowNanos);
         outgoing.flush(nowNanos);
         // Committed entries that are not handed on wait for the WAL or for the state machine.
         boolean entriesWait = status.commitIndex() > handedToApply;
         boolean mayResend = appliedTerm < status.term() && pending.size() > 0;
-        if (entriesWait || reads.waitForStore()) {
-          stateMachine.hurry();
-        }
         inbox.wakeFor(
             entriesWait || needsDurability(), entriesWait || mayResend || reads.waitForStore());
       }
@@ -424,11 +418,7 @@ public final class ReplicaLoop implements AutoCloseable {
         case Effect.Apply(var entries) -> {
           handedToApply = entries.getLast().index();
           unapplied.add(entries);
-          if (notices.areFrequent(roundNanos) && isUnobserved() && areCommands(entries)) {
-            stateMachine.applySoon(entries);
-          } else {
-            stateMachine.apply(entries);
-          }
+          stateMachine.apply(entries);
         }
         case Effect.ServeRead(var readId, var index) -> {
           reads.indexFound(readId, index);
@@ -453,21 +443,13 @@ public final class ReplicaLoop implements AutoCloseable {
     return interrupted;
   }
 
-  /** Whether no client of this member would notice that entries are applied late (ADR 24). */
-  private boolean isUnobserved() {
-    return pending.size() == 0
-        && serializableReadTicks == 0
-        && !inbox.hadSerializableRead
-        && !stateMachine.isWatched();
-  }
-
-  private static boolean areCommands(List<Entry> entries) {
-    return entries.stream().allMatch(entry -> entry.type() == EntryType.COMMAND);
-  }
-
   /** Lets the leader delay the notice of a commit that no client of this member waits for. */
   private Message hinted(Message message) {
-    if (message instanceof Message.AppendAccepted accepted && isUnobserved()) {
+    if (message instanceof Message.AppendAccepted accepted
+        && pending.size() == 0
+        && serializableReadTicks == 0
+        && !inbox.hadSerializableRead
+        && !stateMachine.isWatched()) {
       return new Message.AppendAccepted(
           accepted.from(), accepted.to(), accepted.term(), accepted.matchIndex(), true);
     }

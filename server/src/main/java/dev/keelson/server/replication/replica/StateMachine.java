@@ -11,14 +11,6 @@ import java.util.List;
 public interface StateMachine {
   void apply(List<Entry> committed);
 
-  /** As {@link #apply}, but the entries may wait briefly, to share a batch with later ones. */
-  default void applySoon(List<Entry> committed) {
-    apply(committed);
-  }
-
-  /** Ends the wait of the entries from {@link #applySoon}. */
-  default void hurry() {}
-
   /** A count that keeps changing while a long command makes progress. */
   default long steps() {
     return 0;

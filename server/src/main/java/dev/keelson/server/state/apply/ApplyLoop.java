@@ -45,9 +45,6 @@ public final class ApplyLoop implements AutoCloseable {
   /** All batches that Raft hands over, and a few tasks: the replica thread must never wait. */
   private static final int QUEUE_CAPACITY = RaftConfig.MAX_APPLY_BATCHES + 64;
 
-  /** The longest that {@link #submitWithoutHurry} delays an entry. */
-  static final long GATHER_NANOS = 20_000_000;
-
   private static final String FAILED_NOTE = "failed-command";
 
   private final ArrayBlockingQueue<Work> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
@@ -58,12 +55,6 @@ public final class ApplyLoop implements AutoCloseable {
   private final Worker worker;
   private final long slowNanos;
   private volatile boolean open = true;
-
-  /** Whether the worker should gather entries after its next round, and whether it does now. */
-  private volatile boolean shouldGather;
-
-  private volatile boolean gathering;
-
   private final AtomicLong runningIndex = new AtomicLong();
   private final ApplyMeasures measures = new ApplyMeasures();
   private @Nullable JournalWriter journal;
@@ -171,24 +162,6 @@ public final class ApplyLoop implements AutoCloseable {
     put(new Work.Entries(committed));
   }
 
-  /** As {@link #submit}, for entries that nobody waits for. One wake-up then applies several. */
-  public void submitWithoutHurry(List<Entry> committed) {
-    var work = new Work.Entries(committed);
-    shouldGather = true;
-    if (!open || !queue.offer(work)) {
-      put(work);
-    } else if (!gathering) {
-      worker.wake();
-    }
-  }
-
-  /** Applies the gathered entries now. */
-  public void hurry() {
-    if (gathering && !queue.isEmpty()) {
-      worker.wake();
-    }
-  }
-
   /** Runs a task between two batches, on the apply thread. */
   public void execute(Runnable task) {
     put(new Work.Task(task));
@@ -246,9 +219,6 @@ public final class ApplyLoop implements AutoCloseable {
 
     @Override
     public long run() {
-      // Before the queue is read, so that a later entry either wakes the worker or has a timer.
-      gathering = shouldGather;
-      shouldGather = false;
       if (hasWork()) {
         queue.drainTo(gathered);
         long before = store.current().applied().index();
@@ -256,7 +226,7 @@ public final class ApplyLoop implements AutoCloseable {
         lastEntries = store.current().applied().index() - before;
         gathered.clear();
       }
-      return gathering ? GATHER_NANOS : WHEN_WOKEN;
+      return WHEN_WOKEN;
     }
 
     @Override

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.etcdserverpb.PutRequest;
-import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.EntryType;
@@ -124,59 +123,6 @@ final class LightLoadTest {
       replica.following().ticks(5);
       assertThat(acceptanceOfNextEntry().commitMayWait()).isEqualTo(second > 60);
     }
-  }
-
-  @Test
-  void frequentWritesOfOtherMembersAreAppliedWithTheNextOwnWrite() {
-    leadBothFollowers();
-    replica.watched = false;
-    forwardedWrite(GAP_NANOS);
-    forwardedWrite(GAP_NANOS);
-    assertThat(replica.gathered).hasSize(2);
-
-    write(GAP_NANOS, true, true);
-
-    assertThat(replica.gathered).isEmpty();
-  }
-
-  @Test
-  void writesAreAppliedAtOnceIfTheyAreRareOrObserved() {
-    leadBothFollowers();
-    forwardedWrite(GAP_NANOS);
-    assertThat(replica.gathered).as("with a watcher").isEmpty();
-
-    replica.watched = false;
-    forwardedWrite(MAX_DELAY_NANOS);
-    assertThat(replica.gathered).as("after a pause").isEmpty();
-
-    replica.inbox.servesSerializableRead();
-    forwardedWrite(GAP_NANOS);
-    forwardedWrite(GAP_NANOS);
-    assertThat(replica.gathered).as("after a serializable read").isEmpty();
-  }
-
-  @Test
-  void linearizableReadDoesNotWaitForMoreEntries() {
-    leadBothFollowers();
-    replica.watched = false;
-    forwardedWrite(GAP_NANOS);
-    assertThat(replica.gathered).hasSize(1);
-
-    replica.inbox.awaitReadIndex(_ -> {});
-    replica.round(0);
-    long round = replica.sent(Message.Heartbeat.class).getLast().readRound();
-    replica.receive(new Message.HeartbeatResponse(2, 1, 1, round));
-    replica.round(0);
-
-    assertThat(replica.gathered).isEmpty();
-  }
-
-  private void forwardedWrite(long afterNanos) {
-    replica.pending.failAll(EtcdError.CANCELED); // this state machine completes no proposal
-    var proposal = new Proposal(replica.status().lastIndex(), true, Bytes.EMPTY);
-    replica.receive(new Message.ForwardProposals(3, 1, 1, List.of(proposal)));
-    replica.round(afterNanos);
-    accept(2, true);
   }
 
   @Test

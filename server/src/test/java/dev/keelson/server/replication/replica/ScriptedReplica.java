@@ -33,7 +33,6 @@ final class ScriptedReplica {
   private final RecordingTransport transport = new RecordingTransport();
   final List<Message> sent = transport.sent;
   final List<SnapshotDescriptor> installing = new ArrayList<>();
-  final List<Entry> gathered = new ArrayList<>();
   int declined;
   boolean watched = true;
   boolean syncsAtOnce = true;
@@ -206,21 +205,9 @@ final class ScriptedReplica {
   private final class TestStateMachine implements StateMachine {
     @Override
     public void apply(List<Entry> committed) {
-      gathered.addAll(committed);
-      hurry();
-    }
-
-    @Override
-    public void applySoon(List<Entry> committed) {
-      gathered.addAll(committed);
-    }
-
-    @Override
-    public void hurry() {
-      if (applies && !gathered.isEmpty()) {
-        inbox.applied(gathered.getLast().index());
+      if (applies) {
+        inbox.applied(committed.getLast().index());
       }
-      gathered.clear();
     }
 
     @Override

@@ -9,7 +9,6 @@ import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.testing.ManualWorker;
 import dev.keelson.machine.time.SystemClock;
-import dev.keelson.machine.work.Round;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.EntryType;
@@ -103,26 +102,6 @@ class ApplyLoopTest {
     live.reopen();
 
     assertThat(ended).isEmpty();
-  }
-
-  @Test
-  void entriesThatNobodyWaitsForShareABatchAndHaveATimer() {
-    int calls = worker.calls();
-    loop.submitWithoutHurry(List.of(put(1, "a")));
-    assertThat(worker.calls()).as("no timer runs yet").isEqualTo(calls + 1);
-    assertThat(worker.run()).isEqualTo(ApplyLoop.GATHER_NANOS);
-
-    loop.submitWithoutHurry(List.of(put(2, "b")));
-    loop.submitWithoutHurry(List.of(put(3, "c")));
-    assertThat(worker.calls()).isEqualTo(calls + 1);
-    loop.hurry();
-    assertThat(worker.calls()).isEqualTo(calls + 2);
-    worker.run();
-    assertThat(heard.batches).containsExactly(1, 2);
-
-    assertThat(worker.run()).as("once idle").isEqualTo(Round.WHEN_WOKEN);
-    loop.submitWithoutHurry(List.of(put(4, "d")));
-    assertThat(worker.calls()).isEqualTo(calls + 3);
   }
 
   /** On a busy machine each request waited for the time slices of other programs. */
