@@ -30,6 +30,7 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
               """
               One member with mutual TLS stores 150,000 objects of 10 KiB, and receives
               1,000 conditional writes per second. CPU time includes a compaction every 20 s.
+              Kubernetes compacts every 300 s, which probably helps etcd more.
               [Recovery](internals/benchmarking.md#steady-state-and-recovery) is timed at 2 GiB.
               """),
           new Section(
