@@ -107,6 +107,13 @@ final class RestorabilityCheck {
     dueNanos = source.clock().nanoTime();
   }
 
+  /** After the clock was set back, the last backup that was written can be the first to expire. */
+  void expired(BackupFile backup) {
+    if (backup.equals(base)) {
+      base = null;
+    }
+  }
+
   /** Records the digest of an encrypted backup, which cannot hold one that needs no key. */
   void recordDigest(BackupFile backup, String digest) throws IOException {
     lastDigestName = backup.digestName(digest);

@@ -110,6 +110,7 @@ final class Retention {
   private void delete(List<BackupFile> expired, String current, ReadListener progress)
       throws IOException {
     for (var backup : expired) {
+      check.expired(backup);
       delete(backup.name(), "expired", progress);
     }
     var digests = place.list(BackupFile.DIGEST_PREFIX); // first: each is written after its backup
