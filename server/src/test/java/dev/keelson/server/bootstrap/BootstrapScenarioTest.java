@@ -24,6 +24,7 @@ import dev.keelson.server.backup.BackupDirectory;
 import dev.keelson.server.backup.BackupPlaces;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.datadir.StorageEnvironment;
+import dev.keelson.server.replication.transport.LogLines;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -192,18 +193,8 @@ class BootstrapScenarioTest {
   @ParameterizedTest(name = "after {0} more writes")
   @ValueSource(ints = {0, 30})
   void aMemberRestoredFromANewerRevisionThanTheMajorityStops(int writes) throws Exception {
-    Path older = directory.resolve("older.db");
-    Path newer = directory.resolve("newer.db");
-    try (var source = new TestCluster(directory.resolve("source"), 1).startAll()) {
-      put(source, 2);
-      save(source.client(0), older);
-      put(source, 17);
-      save(source.client(0), newer);
-    }
     try (var cluster = new TestCluster(directory, 3)) {
-      restore(older, cluster.config(0));
-      restore(older, cluster.config(1));
-      restore(newer, cluster.config(2));
+      Path newer = restoreTheLastMemberFromANewerRevision(cluster);
       cluster.start(0);
       cluster.start(1);
       put(cluster, 1 + writes);
@@ -223,6 +214,38 @@ class BootstrapScenarioTest {
       }
       assertThat(cluster.startAll().client(2).put("k", "v")).isEqualTo(21);
     }
+  }
+
+  @Test
+  void aMemberRestoredFromANewerRevisionDoesNotOverwriteTheMajority() throws Exception {
+    try (var cluster = new TestCluster(directory, 3);
+        var log = new LogLines()) {
+      var _ = restoreTheLastMemberFromANewerRevision(cluster);
+      cluster.start(0);
+      cluster.start(2);
+      soon().until(() -> !log.containing("different states of revisions 3 and 20").isEmpty());
+
+      cluster.start(1);
+
+      assertStops(cluster, 2, "this member was restored from revision 20");
+      assertThat(cluster.client(0).put("k", "v")).isEqualTo(4);
+    }
+  }
+
+  /** Returns the snapshot of revision 20. The other members get revision 3. */
+  private Path restoreTheLastMemberFromANewerRevision(TestCluster cluster) throws Exception {
+    Path older = directory.resolve("older.db");
+    Path newer = directory.resolve("newer.db");
+    try (var source = new TestCluster(directory.resolve("source"), 1).startAll()) {
+      put(source, 2);
+      save(source.client(0), older);
+      put(source, 17);
+      save(source.client(0), newer);
+    }
+    restore(older, cluster.config(0));
+    restore(older, cluster.config(1));
+    restore(newer, cluster.config(2));
+    return newer;
   }
 
   @ParameterizedTest

@@ -147,25 +147,33 @@ final class Handshake {
   }
 
   /**
-   * Members that were restored from one revision have logs that match, whatever their data. Raft
-   * itself tells different revisions apart.
+   * Members that were restored from one revision have logs that match, whatever their data. With
+   * different revisions, the newest would win the first election and overwrite the others. Once a
+   * majority has formed the cluster, Raft itself distinguishes revisions.
    */
   private Optional<Refusal> judgeRestored(Hello hello, MemberTable members) {
     var own = restored.get();
     var theirs = hello.getRestored();
-    if (theirs.getRevision() != own.getRevision() || theirs.equals(own)) {
+    boolean isSameRevision = theirs.getRevision() == own.getRevision();
+    boolean isFormed = hasFormed.getAsBoolean();
+    if (theirs.equals(own)
+        || theirs.getRevision() == 0
+        || own.getRevision() == 0
+        || (!isSameRevision && (isFormed || !hello.getTimeline().isEmpty()))) {
       return Optional.empty();
     }
     // Final only once a majority has agreed on this member's state.
     return refuse(
-        hasFormed.getAsBoolean() ? Refusal.Reason.REPLACED : Refusal.Reason.CLUSTER_ID,
-        ("members %s and %s were restored from different states of revision %d: their keys,"
+        isFormed ? Refusal.Reason.REPLACED : Refusal.Reason.CLUSTER_ID,
+        ("members %s and %s were restored from different states of %s: their keys,"
                 + " history, users, leases, quotas or compacted revisions differ. Restore all"
                 + " members from one snapshot, or from one location with the same --revision")
             .formatted(
                 label(hello.getFromMember(), members),
                 label(self.memberId(), members),
-                theirs.getRevision()));
+                isSameRevision
+                    ? "revision " + own.getRevision()
+                    : "revisions %d and %d".formatted(theirs.getRevision(), own.getRevision())));
   }
 
   static boolean isFinal(Refusal refusal) {
