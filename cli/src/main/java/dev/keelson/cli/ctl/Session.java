@@ -140,6 +140,14 @@ public final class Session implements AutoCloseable {
     return session;
   }
 
+  /** The same session with the other one's user and password; this session if nothing changes. */
+  public Session withPasswordOf(Session other) {
+    var login = other.settings.login().filter(theirs -> theirs.token().isEmpty());
+    return login.isEmpty() || login.equals(settings.login())
+        ? this
+        : with(settings.withLogin(login));
+  }
+
   Invocation call() {
     return call;
   }

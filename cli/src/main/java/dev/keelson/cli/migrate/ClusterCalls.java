@@ -1,5 +1,6 @@
 package dev.keelson.cli.migrate;
 
+import dev.keelson.api.etcdserverpb.AuthGrpc;
 import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveRequest;
@@ -9,6 +10,7 @@ import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.MemberListRequest;
 import dev.keelson.api.etcdserverpb.SnapshotRequest;
 import dev.keelson.api.etcdserverpb.StatusRequest;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.cli.ctl.Advertised;
 import dev.keelson.cli.ctl.AnonymousCheck;
 import dev.keelson.cli.ctl.CtlException;
@@ -44,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The calls of a migration to the cluster of a session. */
 final class ClusterCalls implements Cluster, Addresses {
@@ -55,28 +58,31 @@ final class ClusterCalls implements Cluster, Addresses {
 
   private final Path scratch;
   private final Session session;
-  private final RawCalls calls;
+  private final RawCalls fallback;
   private final String name;
+  private volatile RawCalls calls;
 
   /**
+   * @param fallback takes over once the cluster refuses the password of {@code session}
    * @param name "old" or "new", for messages
    * @param scratch the directory for a temporary snapshot
    */
-  ClusterCalls(Session session, String name, Path scratch) throws CtlException {
+  ClusterCalls(Session session, Session fallback, String name, Path scratch) throws CtlException {
     this.scratch = scratch;
     this.name = name;
     this.session = session;
     this.calls = session.client().raw();
+    this.fallback = fallback.equals(session) ? calls : fallback.client().raw();
   }
 
   @Override
   public <Q, R> CompletableFuture<R> read(MethodDescriptor<Q, R> method, Q request) {
-    return translated(calls.read(method, request));
+    return send(method, raw -> raw.read(method, request));
   }
 
   @Override
   public <Q, R> CompletableFuture<R> change(MethodDescriptor<Q, R> method, Q request) {
-    return translated(calls.change(method, request));
+    return send(method, raw -> raw.change(method, request));
   }
 
   @Override
@@ -84,18 +90,38 @@ final class ClusterCalls implements Cluster, Addresses {
     return session.followUp().at(endpoints()).in("`keelson alarm disarm`");
   }
 
-  private <R> CompletableFuture<R> translated(CompletableFuture<R> answer) {
-    var translated = new CompletableFuture<R>();
-    var _ =
-        answer.whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                translated.complete(value);
-              } else {
-                translated.completeExceptionally(translated(failure));
-              }
-            });
-    return translated;
+  private <R> CompletableFuture<R> send(
+      MethodDescriptor<?, R> method, Function<RawCalls, CompletableFuture<R>> call) {
+    RawCalls used = calls;
+    // An explicit login is not that of the session.
+    boolean logsIn = method.equals(AuthGrpc.getAuthenticateMethod());
+    return call.apply(used)
+        .exceptionallyCompose(
+            failure ->
+                !logsIn && fallsBack(used, failure)
+                    ? send(method, call)
+                    : CompletableFuture.failedFuture(translated(failure)));
+  }
+
+  /** A call whose login has failed was not executed, so it can be repeated. */
+  private boolean fallsBack(RawCalls used, Throwable failure) {
+    if (used.equals(fallback) || !EtcdError.AUTH_FAILED.message().equals(failure.getMessage())) {
+      return false;
+    }
+    calls = fallback;
+    return true;
+  }
+
+  private <Q, R> Stream<Q, R> open(MethodDescriptor<Q, R> method) {
+    RawCalls used = calls;
+    try {
+      return open(used, method);
+    } catch (AccessDeniedException e) {
+      if (!fallsBack(used, e)) {
+        throw e;
+      }
+      return open(method);
+    }
   }
 
   private Throwable translated(Throwable failure) {
@@ -181,7 +207,7 @@ final class ClusterCalls implements Cluster, Addresses {
   }
 
   private void receiveSnapshot(OutputStream out) throws IOException, InterruptedException {
-    try (var stream = open(calls, MaintenanceGrpc.getSnapshotMethod())) {
+    try (var stream = open(MaintenanceGrpc.getSnapshotMethod())) {
       stream.sendLast(SnapshotRequest.getDefaultInstance());
       while (true) {
         stream
@@ -221,7 +247,7 @@ final class ClusterCalls implements Cluster, Addresses {
   @Override
   public Map<Long, Long> renew(Collection<Long> leases) throws InterruptedException {
     var renewed = new HashMap<Long, Long>();
-    try (var stream = open(calls, LeaseGrpc.getLeaseKeepAliveMethod())) {
+    try (var stream = open(LeaseGrpc.getLeaseKeepAliveMethod())) {
       for (long lease : leases) {
         stream.send(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
       }

@@ -102,8 +102,9 @@ public final class MigrateCommand implements CtlCommand {
         Destination.session(endpoints, arguments, session, session.settings().login());
     try (var _ =
             Interruption.runs(Thread.currentThread()::interrupt, session.terminal(), STOP_TIMEOUT);
-        destination) {
-      int exitCode = new MigrationRun(arguments, session, destination).run();
+        destination;
+        var fallback = destination.withPasswordOf(session)) {
+      int exitCode = new MigrationRun(arguments, session, destination, fallback).run();
       // The job is done, or it was to follow until a signal arrives.
       session.terminal().keepExitCode();
       return exitCode;

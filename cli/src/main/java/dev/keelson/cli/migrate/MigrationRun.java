@@ -33,6 +33,7 @@ final class MigrationRun {
   private final Arguments arguments;
   private final Session session;
   private final Session destination;
+  private final Session fallback;
   private final ClusterCalls source;
   private final ClusterCalls target;
   private final MigrationReport report;
@@ -42,14 +43,19 @@ final class MigrationRun {
   private final ProgressRecord progress;
   private final Optional<CutOver.Options> cutOver;
 
-  MigrationRun(Arguments arguments, Session session, Session destination) throws CtlException {
+  /**
+   * @param fallback the destination with the old cluster's password, which a cut-over copies
+   */
+  MigrationRun(Arguments arguments, Session session, Session destination, Session fallback)
+      throws CtlException {
     this.arguments = arguments;
     this.session = session;
     this.destination = destination;
+    this.fallback = fallback;
     this.snapshot = Path.of(arguments.text("snapshot"));
     var scratch = snapshot.toAbsolutePath().resolveSibling("");
-    this.source = new ClusterCalls(session, "old", scratch);
-    this.target = new ClusterCalls(destination, "new", scratch);
+    this.source = new ClusterCalls(session, session, "old", scratch);
+    this.target = new ClusterCalls(destination, fallback, "new", scratch);
     this.report = new MigrationReport(session);
     this.resumption = new Resumption(source, source, target, report, Timing.REAL);
     this.progress = new ProgressRecord(snapshot);
@@ -288,7 +294,9 @@ final class MigrationRun {
     // A migration runs for long, and its endpoints may be pointed elsewhere in that time.
     var retries = startupRetries();
     session.requireCluster(retries.get(() -> DistinctClusters.idOf(source)));
-    destination.requireCluster(retries.get(() -> DistinctClusters.idOf(target)));
+    long targetId = retries.get(() -> DistinctClusters.idOf(target));
+    destination.requireCluster(targetId);
+    fallback.requireCluster(targetId);
     progress.setMutualTls(service(List.of()).findsMutualTls());
     var interval = arguments.duration("compare-interval");
     try (var migration =

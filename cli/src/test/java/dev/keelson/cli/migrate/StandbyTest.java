@@ -223,13 +223,13 @@ class StandbyTest {
       run(member, "user grant-role root root");
       run(member, "auth enable");
     }
-    assertThat(
-            migrate("--cut-over", "--user=root:current", "--dest-user=root:revoked")
-                .awaitEnd()
-                .said())
-        .contains("run the command again with that password");
-    assertThat(migrate("--cut-over", "--user=root:current", "--stop-timeout=1s").awaitEnd().said())
-        .containsSubsequence("will now be blocked", "copied the last revision");
+    String[] flags = {
+      "--cut-over", "--user=root:current", "--dest-user=root:revoked", "--stop-timeout=1s"
+    };
+    assertThat(migrate(flags).awaitEnd().said())
+        .containsSubsequence("passwords of root", "copied the last revision");
+    // The timeout has canceled the cut-over, and the same command resumes it.
+    assertThat(migrate(flags).awaitEnd().said()).contains("copied the last revision");
   }
 
   /** Otherwise, a JWT that the old cluster has revoked would be valid again. */
