@@ -18,13 +18,14 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntToLongFunction;
 
 /**
  * A proxy in front of every member's peer port. It forwards the bytes from one member to another at
  * once, late or slowly, or drops them: then the connection stays open on both sides, as behind a
  * switch that drops packets. Each direction of each connection has a thread that only copies.
  */
-final class PeerProxies implements Links, AutoCloseable {
+public final class PeerProxies implements Links, AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int LITTLE_BYTES = 1 << 12;
   private static final long CUT = -1;
@@ -40,9 +41,10 @@ final class PeerProxies implements Links, AutoCloseable {
   private final List<ServerSocket> listeners = new ArrayList<>();
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
 
-  PeerProxies(int members, SocketOwners owners) {
+  /** Takes the process ID of each member, by which a proxy finds out who has connected. */
+  public PeerProxies(int members, IntToLongFunction pidOf) {
     this.members = members;
-    this.owners = owners;
+    this.owners = new SocketOwners(members, pidOf);
     links = new AtomicLongArray(members * members);
     widths = new AtomicIntegerArray(members * members);
   }
@@ -50,10 +52,13 @@ final class PeerProxies implements Links, AutoCloseable {
   /**
    * Accepts the connections of a member's peers and forwards them to its own port.
    *
-   * @param listener on the port of the member's peer URL; closed with the proxies
+   * @param advertised the port of the member's peer URL
    */
-  void serve(int member, ServerSocket listener, int port) {
+  public void serve(int member, int advertised, int port) throws IOException {
+    var listener = new ServerSocket();
     listeners.add(listener);
+    listener.setReuseAddress(true);
+    listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), advertised), 256);
     Thread.ofVirtual().name("proxy-" + member).start(() -> accept(listener, member, port));
   }
 

@@ -9,9 +9,6 @@ import dev.keelson.member.testing.MemberSpec;
 import dev.keelson.member.testing.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -47,9 +44,7 @@ public final class ProcessEnvironment implements Environment {
             IntStream.range(0, specs.size())
                 .mapToObj(i -> process(i, specs.get(i), directory.resolve("m" + i + ".log")))
                 .toList());
-    proxies =
-        new PeerProxies(
-            specs.size(), new SocketOwners(specs.size(), member -> members.get(member).pid()));
+    proxies = new PeerProxies(specs.size(), member -> members.get(member).pid());
   }
 
   private MemberProcess process(int member, MemberSpec spec, Path log) {
@@ -75,11 +70,8 @@ public final class ProcessEnvironment implements Environment {
     // An interrupted run leaves no members behind.
     Runtime.getRuntime().addShutdownHook(new Thread(environment::close));
     for (int member = 0; member < size; member++) {
-      var listener = new ServerSocket();
-      listener.setReuseAddress(true);
-      listener.bind(
-          new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(member).number()), 256);
-      environment.proxies.serve(member, listener, ports.get(size + member).number());
+      environment.proxies.serve(
+          member, ports.get(member).number(), ports.get(size + member).number());
     }
     return environment;
   }

@@ -3,6 +3,7 @@ package dev.keelson.chaos.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.keelson.machine.net.ReservedPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,10 +17,9 @@ import org.junit.jupiter.api.Test;
 class PeerProxiesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  private final PeerProxies proxies =
-      new PeerProxies(1, new SocketOwners(1, _ -> ProcessHandle.current().pid()));
+  private final PeerProxies proxies = new PeerProxies(1, _ -> ProcessHandle.current().pid());
   private final ServerSocket member;
-  private int advertised;
+  private final ReservedPort advertised = ReservedPort.any();
 
   PeerProxiesTest() throws IOException {
     member = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
@@ -27,15 +27,14 @@ class PeerProxiesTest {
 
   @BeforeEach
   void serve() throws IOException {
-    var listener = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
-    advertised = listener.getLocalPort();
-    proxies.serve(0, listener, member.getLocalPort());
+    proxies.serve(0, advertised.number(), member.getLocalPort());
   }
 
   @AfterEach
   void close() throws IOException {
     proxies.close();
     member.close();
+    advertised.close();
   }
 
   @Test
@@ -90,6 +89,6 @@ class PeerProxiesTest {
   }
 
   private Socket connect() throws IOException {
-    return new Socket(InetAddress.getLoopbackAddress(), advertised);
+    return new Socket(InetAddress.getLoopbackAddress(), advertised.number());
   }
 }

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.keelson.api.etcdserverpb.MoveLeaderRequest;
+import dev.keelson.chaos.harness.Links;
+import dev.keelson.chaos.harness.PeerProxies;
 import dev.keelson.conformance.store.Store;
-import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.net.ReservedPort;
 import dev.keelson.member.testing.ClusterLayout;
 import dev.keelson.member.testing.MemberProcess;
@@ -25,29 +26,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Three members with mutual TLS and continuous backups, and their faults. The first member is never
- * restarted, because a restart hides leaks. Only the suppliers of {@link #connector} are
+ * Three members with mutual TLS, continuous backups and proxies between them. The first member is
+ * never restarted, because a restart hides leaks. Only the suppliers of {@link #connector} are
  * thread-safe.
  */
 final class EnduranceCluster implements AutoCloseable {
-  enum Fault {
-    KILL_LEADER,
-    KILL_FOLLOWER,
-    PAUSE_LEADER,
-    PAUSE_FOLLOWER,
-    RESTART_LEADER,
-    LOSE_DISK
-  }
-
   private static final int SIGTERM_EXIT_CODE = 143;
 
   private static final Pattern ERROR =
@@ -71,6 +65,9 @@ final class EnduranceCluster implements AutoCloseable {
   private final ClusterLayout layout = ClusterLayout.of(3, List.of());
   private final List<MemberProcess> members = new ArrayList<>();
   private final List<ReservedPort> tlsPorts = new ArrayList<>();
+  private final List<ReservedPort> peerPorts = new ArrayList<>();
+  private final PeerProxies proxies = new PeerProxies(3, member -> members.get(member).pid());
+  private final Set<String> excused = new HashSet<>();
   private final AtomicInteger connections = new AtomicInteger();
   private final Path directory;
   private final CertificateDirectory certificates;
@@ -81,6 +78,8 @@ final class EnduranceCluster implements AutoCloseable {
     certificates = CertificateDirectory.open(data().resolve("tls"), Instant.now());
     for (MemberSpec plain : layout.members()) {
       tlsPorts.add(ReservedPort.any());
+      peerPorts.add(ReservedPort.any());
+      proxies.serve(members.size(), plain.peerPort(), peerPorts.getLast().number());
       String peerUrl = plain.peerUrl().replace("http:", "https:");
       MemberSpec spec =
           plain
@@ -90,12 +89,15 @@ final class EnduranceCluster implements AutoCloseable {
                   // The load uses TLS. MemberProcess and StoreCheck need the plain port.
                   "--listen-client-urls=http://%s,https://%s"
                       .formatted(plain.endpoint(), tlsPorts.getLast().endpoint()),
-                  "--listen-peer-urls=" + peerUrl,
+                  "--listen-peer-urls=https://" + peerPorts.getLast().endpoint(),
                   "--initial-advertise-peer-urls=" + peerUrl,
                   "--quota-backend-bytes=" + quotaBytes,
                   "--backup-dir=" + backups(),
                   "--backup-interval=" + backupInterval.toSeconds() + "s",
                   "--backup-keep=2");
+      if (!members.isEmpty()) { // the first member is never corrupted
+        spec = spec.withFlags("--scrub-interval=10s", "--scrub-rate-bytes=1GiB");
+      }
       var own = certificates.member(spec.name(), List.of("127.0.0.1"));
       for (String prefix : List.of("--", "--peer-")) {
         spec =
@@ -145,34 +147,11 @@ final class EnduranceCluster implements AutoCloseable {
     };
   }
 
-  /** Returns when the victim is a voter that serves again. */
-  void inject(Fault fault, MemberProcess victim, Duration outage)
-      throws IOException, InterruptedException {
-    makeLeader(
-        switch (fault) {
-          case KILL_LEADER, PAUSE_LEADER, RESTART_LEADER -> victim;
-          case KILL_FOLLOWER, PAUSE_FOLLOWER, LOSE_DISK -> members.getFirst();
-        });
-    checkAlive();
-    switch (fault) {
-      case KILL_LEADER, KILL_FOLLOWER -> victim.kill();
-      case PAUSE_LEADER, PAUSE_FOLLOWER -> victim.pause();
-      case RESTART_LEADER -> stop(victim);
-      case LOSE_DISK -> {
-        victim.kill();
-        new PosixDisk().deleteTree(victim.spec().dataDir());
-      }
-    }
-    Thread.sleep(outage);
-    if (fault == Fault.PAUSE_LEADER || fault == Fault.PAUSE_FOLLOWER) {
-      victim.resume();
-    } else {
-      victim.start();
-    }
-    victim.awaitServing();
+  Links links() {
+    return proxies;
   }
 
-  private void makeLeader(MemberProcess target) {
+  void makeLeader(MemberProcess target) {
     await(target.spec().name() + " becomes the leader")
         .atMost(Clusters.PATIENCE)
         .ignoreException(StatusRuntimeException.class)
@@ -199,6 +178,11 @@ final class EnduranceCluster implements AutoCloseable {
     }
   }
 
+  /** Accepts exactly these lines, which begin with their time, in the log of this member. */
+  void excuse(MemberProcess member, List<String> lines) {
+    lines.forEach(line -> excused.add(member.spec().name() + ": " + line));
+  }
+
   List<String> unexpectedErrors() {
     return members.stream()
         .flatMap(
@@ -206,6 +190,7 @@ final class EnduranceCluster implements AutoCloseable {
                 member.lines().stream()
                     .filter(ERROR.asPredicate().and(SLOW.asPredicate().negate()))
                     .map(line -> member.spec().name() + ": " + line))
+        .filter(line -> !excused.contains(line))
         .toList();
   }
 
@@ -298,7 +283,7 @@ final class EnduranceCluster implements AutoCloseable {
     }
   }
 
-  private static void stop(MemberProcess member) {
+  static void stop(MemberProcess member) {
     member.stop();
     assertThat(member.exitCode()).as(member::logTail).hasValue(SIGTERM_EXIT_CODE);
   }
@@ -306,6 +291,8 @@ final class EnduranceCluster implements AutoCloseable {
   @Override
   public void close() {
     members.forEach(MemberProcess::close);
+    proxies.close();
+    peerPorts.forEach(ReservedPort::close);
     tlsPorts.forEach(ReservedPort::close);
     layout.close();
   }

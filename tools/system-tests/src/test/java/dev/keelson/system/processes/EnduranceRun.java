@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import dev.keelson.conformance.store.Keys;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.machine.disk.PosixDisk;
-import dev.keelson.system.processes.EnduranceCluster.Fault;
 import dev.keelson.testing.Seeds;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -38,6 +37,13 @@ class EnduranceRun {
   /** In a shorter run, the caches and the WAL may still be filling after the first third. */
   private static final boolean CHECKS_GROWTH =
       DURATION.toMinutes() >= 90 || Boolean.getBoolean("growth");
+
+  /** A shorter run may end before each fault was injected alone and in a pair. */
+  private static final boolean NEEDS_ALL_FAULTS =
+      DURATION.toMinutes() >= 60 && EnduranceFaults.CHOSEN.isEmpty();
+
+  /** Only the load can fill a narrow link. */
+  private static final Duration LAST_FAULT = DURATION.minusSeconds(30);
 
   private static final Duration FAULT_INTERVAL = scaled(180, 20);
   private static final Duration LONGEST_OUTAGE = scaled(40, 5);
@@ -71,20 +77,27 @@ class EnduranceRun {
     Files.createDirectories(directory);
     report(
         "./dev endurance %d -Drate=%d -Dkeelson.seed=%d"
-            .formatted(DURATION.toMinutes(), WRITES_PER_SECOND, seed));
+                .formatted(DURATION.toMinutes(), WRITES_PER_SECOND, seed)
+            + (EnduranceFaults.CHOSEN.isEmpty() ? "" : " -Dfaults=" + EnduranceFaults.CHOSEN));
     try (var cluster = new EnduranceCluster(directory, BACKUP_INTERVAL, QUOTA_BYTES)) {
       cluster.run("version").lines().forEach(this::report);
       cluster.start();
       var samples =
           new ResourceSamples(
               cluster.members(), cluster.backups(), directory.resolve("samples.csv"));
-      runLoad(cluster, samples);
+      var faults =
+          new EnduranceFaults(cluster, random.nextLong(), totals.writes::sum, this::report);
+      runLoad(cluster, faults, samples);
       report(totals.toString());
+      List<String> missing = faults.count();
 
       var problems = new ArrayList<>(samples.growing(DURATION, this::report));
       if (!CHECKS_GROWTH) {
         report("growth does not fail this run, which is too short to level off");
         problems.clear();
+      }
+      if (NEEDS_ALL_FAULTS) {
+        problems.addAll(missing);
       }
       if (totals.writes.sum() < 0.9 * WRITES_PER_SECOND * DURATION.toSeconds()) {
         problems.add("fewer than 90% of the writes were made; use a less busy machine");
@@ -100,7 +113,8 @@ class EnduranceRun {
     }
   }
 
-  private void runLoad(EnduranceCluster cluster, ResourceSamples samples) throws Exception {
+  private void runLoad(EnduranceCluster cluster, EnduranceFaults faults, ResourceSamples samples)
+      throws Exception {
     var pool = Executors.newCachedThreadPool();
     try {
       started = System.nanoTime();
@@ -130,7 +144,7 @@ class EnduranceRun {
                 repeat(SAMPLE_INTERVAL, () -> samples.take(elapsed().toSeconds()));
                 return null;
               }));
-      injectFaultsAndCompact(cluster, tasks);
+      injectFaultsAndCompact(cluster, faults, tasks);
       for (Future<?> task : tasks) {
         task.get();
       }
@@ -154,10 +168,9 @@ class EnduranceRun {
   }
 
   /** One thread does both, because a compaction would change the hashes during a comparison. */
-  private void injectFaultsAndCompact(EnduranceCluster cluster, List<Future<?>> tasks)
-      throws Exception {
-    var round = new ArrayList<Fault>();
-    int faults = 0;
+  private void injectFaultsAndCompact(
+      EnduranceCluster cluster, EnduranceFaults faults, List<Future<?>> tasks) throws Exception {
+    int injections = 0;
     int compactions = 0;
     long revision = 1;
     while (!hasElapsed(DURATION)) {
@@ -173,27 +186,20 @@ class EnduranceRun {
         revision = watchedRevision();
         compactions++;
       }
-      if (hasElapsed(FAULT_INTERVAL.multipliedBy(faults + 1))) {
+      if (hasElapsed(FAULT_INTERVAL.multipliedBy(injections + 1)) && !hasElapsed(LAST_FAULT)) {
         // Before the fault, because the loss of a disk would hide a divergence.
         StoreCheck.hashesAgree(cluster.endpoints());
-        if (round.isEmpty()) {
-          round.addAll(List.of(Fault.values()));
-        }
-        Fault fault = round.remove(random.nextInt(round.size()));
-        var victim = cluster.members().get(random.nextInt(fault == Fault.PAUSE_LEADER ? 0 : 1, 3));
-        long seconds = random.nextLong(2, LONGEST_OUTAGE.toSeconds() + 1);
-        report("%s %s for %d s".formatted(fault, victim.spec().name(), seconds));
         long before = watchedRevision();
-        cluster.inject(fault, victim, Duration.ofSeconds(seconds));
+        faults.injectNext(LONGEST_OUTAGE);
         report(
             "recovered; %s writes and %d unexpected errors so far"
                 .formatted(totals.writes, cluster.unexpectedErrors().size()));
         checkBackups(cluster, before);
-        faults++;
+        injections++;
       }
       Thread.sleep(200);
     }
-    report(faults + " faults, " + compactions + " compactions");
+    report(compactions + " compactions");
   }
 
   private long watchedRevision() {

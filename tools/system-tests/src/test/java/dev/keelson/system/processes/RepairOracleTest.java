@@ -457,7 +457,7 @@ class RepairOracleTest {
   }
 
   /** Moves all writes so far into table files that no cache holds. */
-  private static void flush(MemberProcess member) {
+  static void flush(MemberProcess member) {
     try (var store = Store.connect(member.endpoint())) {
       var _ = Clusters.answered(store::revision);
       await().atMost(Clusters.PATIENCE).until(() -> tryToDefragment(store));
@@ -514,16 +514,16 @@ class RepairOracleTest {
     return new Program.Keelson(Stream.concat(unshare.stream(), program.java().stream()).toList());
   }
 
-  private static Path wal(MemberProcess member) {
+  static Path wal(MemberProcess member) {
     return member.spec().dataDir().resolve("member/wal");
   }
 
-  private static List<Path> tables(MemberProcess member) throws IOException {
+  static List<Path> tables(MemberProcess member) throws IOException {
     return files(member.spec().dataDir().resolve("member/state"), ".sst");
   }
 
   /** Does not follow links. */
-  private static List<Path> files(Path directory, String suffix) throws IOException {
+  static List<Path> files(Path directory, String suffix) throws IOException {
     try (var files = Files.walk(directory)) {
       return files.filter(file -> file.toString().endsWith(suffix)).toList();
     }

@@ -78,8 +78,12 @@ final class StoreCheck {
 
   /** The ID under which each member serves. */
   static Map<MemberProcess, Long> memberIds(ProcessCluster cluster) {
+    return memberIds(cluster.members());
+  }
+
+  static Map<MemberProcess, Long> memberIds(List<MemberProcess> members) {
     var ids = new HashMap<MemberProcess, Long>();
-    for (var member : cluster.members()) {
+    for (var member : members) {
       try (var store = Store.connect(member.endpoint())) {
         ids.put(member, Clusters.answered(store::status).getHeader().getMemberId());
       }
