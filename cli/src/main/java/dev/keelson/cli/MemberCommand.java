@@ -5,6 +5,7 @@ import dev.keelson.cli.logging.LogSetup;
 import dev.keelson.cli.service.EtcdProcess;
 import dev.keelson.cli.service.Malloc;
 import dev.keelson.cli.service.ServiceManager;
+import dev.keelson.machine.disk.StoredFiles;
 import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.Machine;
@@ -12,7 +13,10 @@ import dev.keelson.server.MemberStop;
 import dev.keelson.server.StartException;
 import dev.keelson.server.config.HeapShare;
 import dev.keelson.server.config.ServerCommand;
+import dev.keelson.server.health.StorageError;
+import dev.keelson.server.maintenance.space.DiskWatch;
 import dev.keelson.server.support.AddressCache;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -34,6 +38,9 @@ final class MemberCommand {
 
   /** Starts in a row that the cluster has not accepted; after that a supervisor decides. */
   private static final int MAX_STARTS = 8;
+
+  private static final String DISK_FULL =
+      "the disk is full. No data is lost. Free disk space, and start the member again";
 
   private final String name;
   private final String version;
@@ -138,6 +145,9 @@ final class MemberCommand {
           how = end(server, log);
           start = server.wasPublished() ? 1 : start;
         }
+        if (how instanceof MemberStop.Failed(var _, var cause) && isDiskFull(cause, run)) {
+          log.error("exiting: {}", DISK_FULL);
+        }
         if (start == MAX_STARTS || !restartHeals(how)) {
           return how.exitCode();
         }
@@ -146,10 +156,19 @@ final class MemberCommand {
       }
     } catch (StartException e) {
       LogSetup.end(); // the reason is the last line of the log
-      return refuse(e.exitCode(), String.valueOf(e.getMessage()));
+      return refuse(e.exitCode(), e.getMessage() + (isDiskFull(e, run) ? "; " + DISK_FULL : ""));
     } catch (InterruptedException e) {
       return ExitCode.FAILED;
     }
+  }
+
+  /** The store may not name the cause, because it cannot log that on a full disk. */
+  private static boolean isDiskFull(Throwable cause, ServerCommand.Run run) {
+    var disk = run.config().identity().dataDir().toFile();
+    return StorageError.of(cause) == StorageError.IO
+        && (StoredFiles.namesLackOfSpace(cause)
+            || (cause instanceof EngineException
+                && disk.getUsableSpace() < DiskWatch.reserveBytes(disk.getTotalSpace())));
   }
 
   private static boolean restartHeals(MemberStop how) {

@@ -11,6 +11,7 @@ import dev.keelson.server.maintenance.diagnosis.Allowance;
 import dev.keelson.server.maintenance.diagnosis.Finding;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import dev.keelson.server.maintenance.diagnosis.Probe;
+import dev.keelson.server.maintenance.space.DiskWatch;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,6 +65,7 @@ final class DirectoryCheck {
       var examined = DirectoryExamination.of(dataDir, walDir);
       found.addAll(examined.findings());
       checkSpace(dataDir);
+      walDir.map(Path::toString).ifPresent(this::checkSpace);
       if (examined.member().isPresent()) {
         intact.add(examined.member().get());
         found.addAll(allowance(ServerConfig.of()).check(dataDir, "belongs to a member that "));
@@ -94,13 +96,17 @@ final class DirectoryCheck {
         limits.processors().orElse(Double.POSITIVE_INFINITY));
   }
 
-  private void checkSpace(String dataDir) {
-    var place = Path.of(dataDir).toFile();
-    if (place.getUsableSpace() < place.getTotalSpace() * LITTLE_SPACE) {
+  private void checkSpace(String directory) {
+    var place = Path.of(directory).toFile();
+    long usable = place.getUsableSpace();
+    long reserve = DiskWatch.reserveBytes(place.getTotalSpace());
+    if (usable < reserve || usable < place.getTotalSpace() * LITTLE_SPACE) {
+      // Only a warning: the data is intact, and the member may be able to start.
       find(
           Level.WARNING,
-          dataDir,
-          "is on a disk that is nearly full",
+          directory,
+          "is on a disk that is nearly full: %d MiB are free, and a member's reserve is %d MiB"
+              .formatted(usable >> 20, reserve >> 20),
           "Free disk space before you start the member.");
     }
   }

@@ -14,6 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,8 +83,9 @@ public final class StoredFiles {
   }
 
   /** Supplements a probe of the free space, which does not show the quota of a user. */
-  public static boolean namesLackOfSpace(IOException failure) {
-    return NO_SPACE.matcher(String.valueOf(failure.getMessage())).find();
+  public static boolean namesLackOfSpace(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(cause -> NO_SPACE.matcher(String.valueOf(cause.getMessage())).find());
   }
 
   /**

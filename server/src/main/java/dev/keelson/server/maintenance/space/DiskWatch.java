@@ -56,7 +56,7 @@ public final class DiskWatch extends ReportingRound implements AutoCloseable {
    * What is kept back: a twentieth of the disk, 256 MiB to 1 GiB, never over a quarter of it. On a
    * disk that a file of the log would fill, nothing.
    */
-  static long reserveBytes(long totalBytes) {
+  public static long reserveBytes(long totalBytes) {
     if (totalBytes < MIN_DISK_BYTES) {
       return 0;
     }

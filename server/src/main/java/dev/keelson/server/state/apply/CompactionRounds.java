@@ -68,9 +68,7 @@ final class CompactionRounds implements Round, AutoCloseable {
   public void failed(Throwable cause) {
     hasFailed = true;
     failed.accept(cause);
-    log.warn(
-        "compaction failed, so this member frees no compacted data until its repair: {}",
-        cause.toString());
+    log.warn("compaction failed: {}", cause.toString());
     compactor.abandon();
   }
 

@@ -434,8 +434,7 @@ public final class RocksEngine implements KvEngine {
           });
       files().forEach(this::verify);
       throw new EngineException(
-          "a flush or compaction failed in %s; see the file LOG in that directory for the cause"
-              .formatted(directory));
+          "a flush or compaction failed in " + directory + ": " + RocksErrors.loggedCause(pinned));
     }
   }
 

@@ -5,7 +5,10 @@ import dev.keelson.machine.disk.PinnedDirectory;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.disk.StoredFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -28,6 +31,8 @@ final class RocksErrors {
 
   /** How an I/O error starts within the message of another status, such as Corruption. */
   private static final String WRAPPED = "IO error: ";
+
+  private static final Pattern COMPACTION_ERROR = Pattern.compile("Compaction error: (.+)");
 
   private RocksErrors() {}
 
@@ -65,6 +70,19 @@ final class RocksErrors {
     return failure instanceof NoSuchFileException
         ? EngineException.damaged(message, failure)
         : new EngineException(message, failure);
+  }
+
+  /** A compaction that lacked disk space fails no later write, so only the file LOG names it. */
+  static String loggedCause(PinnedDirectory store) {
+    String unknown = "see the file LOG in that directory for the cause";
+    try (var lines = Files.lines(store.path().resolve("LOG"), StandardCharsets.ISO_8859_1)) {
+      return lines
+          .flatMap(line -> COMPACTION_ERROR.matcher(line).results())
+          .map(match -> store.readable(match.group(1)))
+          .reduce(unknown, (earlier, later) -> later);
+    } catch (IOException | UncheckedIOException e) {
+      return unknown;
+    }
   }
 
   static boolean has(RocksDBException e, Status.Code code) {

@@ -3,6 +3,7 @@ package dev.keelson.system.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.keelson.cli.ctl.Run;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -66,7 +69,13 @@ class FullDiskTest {
       await().atMost(Clusters.PATIENCE).until(() -> !cramped.isAlive());
       assertThat(cramped.awaitExit()).isNotZero();
       assertThat(cramped.logText()).containsIgnoringCase("no space left on device");
+      assertThat(cramped.logText().lines().toList().getLast())
+          .contains("is full", "No data is lost", "start the member again");
       many.awaitMore(100);
+      empty(disk);
+      fill(disk, BELOW_THE_RESERVE);
+      assertThat(Run.of(List.of("doctor", disk.toString()), "", Map.of()).said())
+          .containsPattern("warning .* nearly full: \\d+ MiB are free, .* reserve is 64 MiB");
       empty(disk);
       cramped.start();
       cramped.awaitServing();
