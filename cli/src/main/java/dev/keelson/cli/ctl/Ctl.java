@@ -7,11 +7,14 @@ import dev.keelson.cli.ctl.print.Output;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.server.backup.Scratch;
 import dev.keelson.server.config.FlagSuggestion;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import io.grpc.StatusRuntimeException;
+import java.io.UncheckedIOException;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Finds and runs a client command, and reports a failure in one line. */
@@ -132,6 +135,10 @@ public final class Ctl {
       return command.run(arguments, session);
     } catch (CtlException e) {
       throw e.completed(followUp);
+    } catch (EngineException e) {
+      throw CtlException.failed(String.valueOf(e.getMessage()));
+    } catch (UncheckedIOException e) {
+      throw CtlException.failed(String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
     } catch (KeelsonException e) {
       // etcdctl logs in before the call, as a part of connecting.
       boolean login = EtcdError.AUTH_FAILED.message().equals(e.getMessage());

@@ -57,7 +57,7 @@ public record Run(int exitCode, String said) {
     }
   }
 
-  private static Run inThisJvm(Invocation call, String input) {
+  static Run inThisJvm(Invocation call, String input) {
     var said = new ByteArrayOutputStream();
     var terminal =
         new Terminal(
