@@ -1,5 +1,6 @@
 package dev.keelson.server.admin;
 
+import dev.keelson.etcd.bolt.BoltException;
 import dev.keelson.etcd.bolt.OpenFile;
 import dev.keelson.etcd.store.EtcdStore;
 import dev.keelson.etcd.store.SnapshotDigest;
@@ -215,7 +216,8 @@ public final class SnapshotRestore {
         var digest = new Pipeline("keelson-digest")) {
       if (!source.skipHashCheck) {
         if (!SnapshotDigest.isPresent(file.size())) {
-          throw new RestoreException("snapshot missing hash but --skip-hash-check=false");
+          throw new RestoreException(
+              "snapshot missing hash but --skip-hash-check=false" + truncation(file));
         }
         digest.add(() -> checkDigest(file));
       }
@@ -233,6 +235,16 @@ public final class SnapshotRestore {
         await(digest);
         throw e;
       }
+    }
+  }
+
+  /** What to append for a file without a digest. Empty if it may be a copied database. */
+  private static String truncation(OpenFile file) throws IOException {
+    try (var _ = EtcdStore.open(file)) {
+      boolean isWhole = SnapshotDigest.isPresent(file.size() + SnapshotDigest.BYTES);
+      return isWhole ? "" : ": the file is truncated";
+    } catch (BoltException e) {
+      return e.place().equals("end") ? ": " + e.reason() : "";
     }
   }
 

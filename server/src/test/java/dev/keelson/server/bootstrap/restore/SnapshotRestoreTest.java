@@ -160,6 +160,19 @@ class SnapshotRestoreTest {
   }
 
   @Test
+  void truncatedFileIsNotTakenForOneWithoutAHash() throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+
+    for (int length : List.of(60 << 10, 50_001, bytes.length - 1)) {
+      refused(
+          whole(Files.write(file, Arrays.copyOf(bytes, length))),
+          "snapshot missing hash but --skip-hash-check=false: the file is truncated");
+    }
+    Files.write(file, Arrays.copyOf(bytes, bytes.length - 32));
+    assertThatThrownBy(() -> restore(whole(file))).hasMessageEndingWith("=false");
+  }
+
+  @Test
   void nothingIsLeftOfACutFile() throws IOException {
     byte[] bytes = Files.readAllBytes(file);
 
