@@ -148,7 +148,10 @@ final class ClusterChecks {
             .probes()
             .flatMap(probe -> probe.status().stream())
             .anyMatch(status -> status.getLeader() != 0);
-    return hasLeader && agreed < supported
+    // A member that has never joined holds it back whatever its build, and has its own finding.
+    boolean allHaveJoined =
+        cluster.members().stream().allMatch(one -> one.member().getClientURLsCount() > 0);
+    return hasLeader && allHaveJoined && agreed < supported
         ? Optional.of(
             "the feature level is %d instead of %d until all members have run the new build"
                 .formatted(agreed, supported))

@@ -159,7 +159,10 @@ final class SlowMembers {
     if (all.stream().allMatch(Figure::isHigh)) {
       return peersOf(own, all).allMatch(peer -> own.seconds > FAR_ABOVE * peer.seconds);
     }
-    return own.isHigh && peersOf(own, all).anyMatch(peer -> own.seconds > ABOVE * peer.seconds);
+    // The limits differ, so a larger figure may not count as high.
+    return own.isHigh
+        && peersOf(own, all).anyMatch(peer -> own.seconds > ABOVE * peer.seconds)
+        && peersOf(own, all).allMatch(peer -> peer.isHigh || peer.seconds < own.seconds);
   }
 
   private static Stream<Figure> peersOf(Figure own, List<Figure> all) {

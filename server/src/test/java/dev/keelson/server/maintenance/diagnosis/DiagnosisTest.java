@@ -485,6 +485,13 @@ class DiagnosisTest {
   }
 
   @Test
+  void memberIsNotBlamedWhileASlowerOneIsNot() {
+    assertThat(problems(meanSync(5), pace(22, 0) + meanSync(2), meanSync(11)))
+        .singleElement(STRING)
+        .startsWith("WARNING cluster has slow disks");
+  }
+
+  @Test
   void noMemberIsBlamedIfAllAreSlow() {
     assertThat(problems(pace(90, 4), pace(200, 9), pace(70, 5)))
         .containsExactly(
@@ -564,6 +571,18 @@ class DiagnosisTest {
         .asString()
         .startsWith("has an unfinished upgrade: the feature level is 0 instead of 1");
     assertThat(diagnose(with(1, low), with(2, levels + "1.0"), with(3, low))).isEmpty();
+  }
+
+  @Test
+  void memberThatHasNeverJoinedIsNoUnfinishedUpgrade() {
+    String level = "keelson_feature_level{scope=\"member\"} 1.0";
+    members = new ArrayList<>(members);
+    members.set(2, members.get(2).toBuilder().clearName().clearClientURLs().build());
+
+    assertThat(diagnose(with(1, level), with(2, level)))
+        .extracting(Finding::problem)
+        .singleElement(STRING)
+        .startsWith("has never joined");
   }
 
   @Test
