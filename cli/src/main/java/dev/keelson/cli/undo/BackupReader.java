@@ -56,6 +56,9 @@ final class BackupReader implements AutoCloseable {
   /** The backups are known to be this cluster's up to this revision. */
   private long trusted;
 
+  /** The timeline that was read last, if the cluster writes to another one in the same location. */
+  private Optional<String> otherTimeline = Optional.empty();
+
   private long openedForCompaction;
 
   /**
@@ -269,6 +272,9 @@ final class BackupReader implements AutoCloseable {
         continue;
       }
       saved = found.get();
+      otherTimeline =
+          Optional.of(candidate.id())
+              .filter(_ -> !isOwn(candidate) && candidates.stream().anyMatch(this::isOwn));
       var match =
           BackupMatch.of(candidate, found.get(), base, clusterRevision, this::isReadable, store);
       long recorded = isOwn(candidate) && match.differs() ? 0 : lastShared(candidate);
@@ -297,6 +303,15 @@ final class BackupReader implements AutoCloseable {
   }
 
   private CtlException unconfirmed() {
+    if (otherTimeline.isPresent()) {
+      return failure(
+          ("the backups in %s have the required revisions only in timeline %s, which is not this"
+                  + " cluster's. %s lists the revisions of each timeline")
+              .formatted(
+                  location,
+                  otherTimeline.get(),
+                  ShellCommand.of("keelson snapshot status", location).inline()));
+    }
     return failure(
         ("nothing shows that the backups in %s belong to this cluster. If its members still write"
                 + " to them, put a key with the same prefix, wait ten seconds and try again")

@@ -97,6 +97,28 @@ class UndoBackupsTest {
   }
 
   @Test
+  void revisionThatOnlyAnotherTimelineHasIsReportedAsSuch() {
+    try (var other = start("shared")) {
+      compactAndAwaitSaved(other, "shared", other.put("/other", "v"));
+    }
+    Path data = directory.resolve("data");
+    try (var store = new TestStore(EmbeddedCluster.builder().onDisk(data), directory)) {
+      store.put("/a", "1");
+      store.compact(store.put("/a", "2"));
+    }
+    String location = directory.resolve("shared").toString();
+    try (var store =
+        new TestStore(
+            EmbeddedCluster.builder().onDisk(data).flag("backup-dir", location), directory)) {
+      assertThat(store.run("snapshot backup").exitCode()).isZero();
+
+      assertThat(undo(store, "undo /a --to=2").said())
+          .contains("only in timeline", "snapshot status")
+          .doesNotContain("put a key");
+    }
+  }
+
+  @Test
   void aHistoryThatTheClusterHasAbandonedIsNotUsed() throws IOException {
     Path data = directory.resolve("data");
     Path backups = directory.resolve("own");
