@@ -37,7 +37,7 @@ public final class Failures {
         failure instanceof IndefiniteException
                 && !isRefusedByAlarm(failure)
                 && !said.equals(EtcdError.APPLIED_ANSWER_TOO_LARGE.message())
-            ? said + CHECK_THE_DATA
+            ? said + CHECK_THE_DATA + corruptionRemedy(said)
             : said + remedy(program, said);
     return said.equals(EtcdError.CORRUPT.message())
         ? line
@@ -77,6 +77,13 @@ public final class Failures {
         ? ": the token has expired or is not valid yet by the member's clock, or the user or its"
             + " password was changed. Run the command again with the current password or a new"
             + " token"
+        : corruptionRemedy(said);
+  }
+
+  /** The server's message advises another member, which a cluster may not have. */
+  private static String corruptionRemedy(String said) {
+    return said.equals(EtcdError.MEMBER_CORRUPT.message())
+        ? ". If there is no other member, run `keelson doctor` for the remedy"
         : "";
   }
 

@@ -6,6 +6,8 @@ import dev.keelson.api.etcdserverpb.CompactionRequest;
 import dev.keelson.api.etcdserverpb.CompactionResponse;
 import dev.keelson.api.etcdserverpb.DefragmentRequest;
 import dev.keelson.api.etcdserverpb.DefragmentResponse;
+import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
+import dev.keelson.api.etcdserverpb.DeleteRangeResponse;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.status.EtcdError;
@@ -52,6 +54,11 @@ class FailedMaintenanceTest {
         .endsWith("see its server log. The compaction has taken effect in the cluster\n");
   }
 
+  @Test
+  void corruptMemberWithoutPeersHasARemedy() {
+    assertThat(failure("del key")).contains("use another member", "keelson doctor");
+  }
+
   private String failure(String command) {
     String flags = " --dial-timeout=1m --command-timeout=1m --endpoints=127.0.0.1:";
     var run = Run.of(command + flags + member.getPort(), Map.of());
@@ -60,6 +67,13 @@ class FailedMaintenanceTest {
   }
 
   private static final class FailsCompaction extends KVGrpc.KVImplBase {
+    @Override
+    public void deleteRange(
+        DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> response) {
+      String message = EtcdError.MEMBER_CORRUPT.message();
+      response.onError(Status.UNAVAILABLE.withDescription(message).asException());
+    }
+
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> response) {
       String message = EtcdError.PHYSICAL_COMPACTION_FAILED.message();

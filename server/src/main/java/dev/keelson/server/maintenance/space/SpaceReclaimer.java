@@ -167,7 +167,8 @@ public final class SpaceReclaimer implements AutoCloseable {
         requests.drainTo(waiting);
         respond(
             new Result.Refused(
-                "cannot defragment: this member's data is corrupt; wait for its repair"));
+                "cannot defragment: this member's data is corrupt; run `keelson doctor` for the"
+                    + " remedy"));
         return CHECK_NANOS;
       }
       try (var held = live.hold()) {

@@ -223,6 +223,7 @@ class SpaceReclaimerTest {
     reclaimer.defragment(results::add);
     worker.run();
     assertThat(results).hasSize(2).allMatch(result -> result instanceof Result.Refused);
+    assertThat(results.getLast().toString()).contains("keelson doctor");
 
     remove();
     clock.advance(MINUTE);
