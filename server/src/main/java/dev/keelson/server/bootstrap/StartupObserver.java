@@ -52,7 +52,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class StartupObserver {
   private static final Logger log = LoggerFactory.getLogger(StartupObserver.class);
-  private static final Duration BACKUP_SEARCH = Duration.ofSeconds(10);
+
+  /** Includes loading the S3 client, which can take over 10 s in a JVM with a low CPU limit. */
+  private static final Duration BACKUP_SEARCH = Duration.ofSeconds(30);
+
   private static final Duration FIND_PROCESS = Duration.ofSeconds(2);
 
   /** A caller's claims are unverified, so only this many of its URLs are queried. */
