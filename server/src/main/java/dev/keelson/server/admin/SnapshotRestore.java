@@ -240,7 +240,8 @@ public final class SnapshotRestore {
 
   /** What to append for a file without a digest. Empty if it may be a copied database. */
   private static String truncation(OpenFile file) throws IOException {
-    try (var _ = EtcdStore.open(file)) {
+    try {
+      EtcdStore.open(file).close();
       boolean isWhole = SnapshotDigest.isPresent(file.size() + SnapshotDigest.BYTES);
       return isWhole ? "" : ": the file is truncated";
     } catch (BoltException e) {
