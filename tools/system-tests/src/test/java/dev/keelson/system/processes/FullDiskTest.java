@@ -30,7 +30,6 @@ class FullDiskTest {
   private static final String SIZE = "256m";
 
   private static final int BELOW_THE_RESERVE = 48 << 20;
-  private static final int NEARLY_NOTHING = 1 << 20;
 
   @Test
   void aMemberOnAFullDiskComesBackWithRoom() {
@@ -65,7 +64,10 @@ class FullDiskTest {
     }
     var many = Writers.start(cluster.endpoints(), 8, "many", 16 * 1024);
     try (many) {
-      fill(disk, NEARLY_NOTHING);
+      // On a busy machine, a running member would suspend replication before the disk is full.
+      cramped.pause();
+      fill(disk, 0);
+      cramped.resume();
       await().atMost(Clusters.PATIENCE).until(() -> !cramped.isAlive());
       assertThat(cramped.awaitExit()).isNotZero();
       assertThat(cramped.logText()).containsIgnoringCase("no space left on device");
