@@ -5,11 +5,13 @@ scripts=tools/system-tests/scripts
 
 # A safety test fails if its program is missing, so a failed download needs no check here.
 install_programs() {
-  require jdk mvn etcdctl etcd cc shellcheck debootstrap curl openssl age npm chromium promtool ip ps jq nft python3-venv
+  require jdk mvn etcdctl etcd cc shellcheck debootstrap curl openssl age chromium promtool ip ps jq nft
   # Not every Debian release has this package.
   ! has_package python3-etcd3 || require python3-etcd3
   require_micromamba || true
   require_go || true
+  require_version node 26 nodejs || true
+  require_version python3 "$(<.python-version)" python || true
   "$scripts/kubernetes-test.sh" programs || true
   "$scripts/helm-test.sh" programs || true
   "$scripts/bucket-server.sh" || true
@@ -32,20 +34,25 @@ require_micromamba() {
 
 is_pinned_micromamba() { [[ $(sha256sum <"$1") == 366cd9cd8be14df1ab8ed50352a82111082a36686b2d389fdb79a92c3fafb3e3* ]]; }
 
-# The X.509 oracle needs the Go that etcd is built with, which is newer than Debian's.
+# require_version PROGRAM VERSION PACKAGE: installs conda-forge's package if the program is older, as Debian's are.
+require_version() {
+  local place=$PWD/.keelson/$3 found
+  PATH=$place/bin:$PATH
+  found=$({ "$1" --version || "$1" version; } 2>/dev/null | grep -oE '[0-9]+\.[0-9]+' | sed -n 1p) || true
+  printf '%s\n' "$2" "${found:-0}" | sort -VC && return
+  micromamba create -y -q -p "$place" --override-channels -c conda-forge "$3>=$2" && hash -r
+}
+
+# The X.509 oracle needs at least the Go that etcd is built with. That Go downloads the one that go.mod names.
 require_go() {
-  local place=$PWD/.keelson/go minor
-  PATH=$place/bin:$PATH:/usr/local/go/bin
-  minor=$(go version 2>/dev/null | sed -n 's/.*go1\.\([0-9]*\).*/\1/p') || true
-  [ "${minor:-0}" -lt 26 ] || return 0
-  micromamba create -y -q -p "$place" --override-channels -c conda-forge 'go-nocgo=1.26'
-  hash -r
+  export PATH=$PATH:/usr/local/go/bin GOTOOLCHAIN=auto
+  require_version go 1.26 go-nocgo
 }
 
 require_python_linters() {
   local place=$PWD/.keelson/python-lint
-  [ -x "$place/bin/pip" ] || /usr/bin/python3 -m venv "$place" || return
-  "$place/bin/pip" install -q --no-compile --disable-pip-version-check ruff==0.17.8 mypy==2.5.0 types-grpcio==1.85.0.20261028 \
+  [ -x "$place/bin/pip" ] || python3 -m venv "$place" || return
+  "$place/bin/pip" install -q --no-compile --disable-pip-version-check ruff==0.17.9 mypy==2.5.0 types-grpcio==1.86.1.20261226 \
     -r examples/first-client/requirements.txt
 }
 
@@ -60,12 +67,9 @@ require_docs_tools() {
     micromamba create -y -q -p "$prefix" --override-channels -c conda-forge "mdbook=$mdbook" "lychee=$lychee"
 }
 
-# Debian 12's Rust is too old for the tonic client.
 require_rust() {
   PATH=$PATH:${CARGO_HOME:-$HOME/.cargo}/bin
-  { cargo clippy --version && cargo fmt --version; } >/dev/null 2>&1 && return
-  PATH=$PWD/.keelson/rust/bin:$PATH
-  [ -x .keelson/rust/bin/cargo ] || from_conda rust '>=1.95'
+  require_version cargo 1.100 rust
 }
 
 # from_conda PROGRAM [VERSION]: puts conda-forge's build on the PATH, unless the program is installed.

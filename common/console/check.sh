@@ -15,7 +15,7 @@ fail() {
 pages=src/main/resources/dev/keelson/console
 
 install_tools() {
-  node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' 2>/dev/null || fail 'Node.js 20 or later is required'
+  node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null || fail 'Node.js 26 or later is required'
   cmp -s package-lock.json node_modules/installed-lock.json && return
   npm ci --no-audit --no-fund --loglevel=error
   cp package-lock.json node_modules/installed-lock.json

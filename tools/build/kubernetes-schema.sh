@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Rewrites the schema with which the server decodes Kubernetes objects. Needs Go.
-# Usage: tools/build/kubernetes-schema.sh VERSION, the version of the Go module k8s.io/api, such as v0.37.4.
+# Usage: tools/build/kubernetes-schema.sh VERSION, the version of the Go module k8s.io/api, such as v0.38.0.
 #
 # Numbers and types come from the .proto files. JSON names, inlining and the omission of zero values
 # are only in the Go struct tags, so protobuf descriptors would not be enough to print what kubectl prints.
 set -euo pipefail
-version=${1:?name a version of k8s.io/api, such as v0.37.4}
+version=${1:?name a version of k8s.io/api, such as v0.38.0}
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 schema=$root/server/src/main/resources/dev/keelson/server/support/values/kubernetes-schema.txt
 

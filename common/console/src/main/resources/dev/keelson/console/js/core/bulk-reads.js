@@ -47,7 +47,7 @@ export async function readKeys(wanted, revision, signal) {
 /** In key order. @param {Bytes} prefix @param {string} revision @param {AbortSignal} [signal] */
 export async function readPrefix(prefix, revision, signal) {
   const { keys, add } = collector();
-  for (let key = prefix || '\0', more = true; more; ) {
+  for (let key = prefix || '\0', more = true; more;) {
     const page = await call(
       'kv/range',
       { key: toBase64(key), range_end: toBase64(prefixEnd(prefix)), revision, limit: KEYS_PER_CALL },
