@@ -72,16 +72,16 @@
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <checkstyle.version>12.3.1</checkstyle.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <!-- 2.0.0 changes the style, and would reformat 580 files. -->
     <google-java-format.version>1.37.0</google-java-format.version>
     <!-- With 1.86.0, the client cannot connect on the class path of Spring Boot 3.5, which has Netty 4.1. -->
     <grpc.version>1.85.1</grpc.version>
     <jagged.version>1.0.0</jagged.version>
-    <grpc-generator.version>1.83.0</grpc-generator.version>
+    <grpc-generator.version>1.85.1</grpc-generator.version>
     <!-- 2.15.0 rejects an unpaired surrogate as invalid JSON, which hides the cause from the user. -->
     <gson.version>2.14.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -94,7 +94,7 @@
     <logback.version>1.6.10</logback.version>
     <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <picocli.version>4.7.7</picocli.version>
@@ -323,7 +323,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>${errorprone-annotations.version}</version>
+        <version>${errorprone.version}</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
@@ -466,7 +466,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -481,7 +481,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -494,7 +494,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -502,6 +502,9 @@
             </goals>
             <configuration>
               <rules>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                </requireMavenVersion>
                 <requireUpperBoundDeps/>
               </rules>
             </configuration>
@@ -519,7 +522,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>${test.jvm.args}</argLine>
           <forkCount>${test.forks}</forkCount>
@@ -558,7 +561,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <configuration>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
           <outputDirectory>${project.build.directory}</outputDirectory>
@@ -577,7 +580,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>sources</id>
@@ -640,7 +643,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <inherited>false</inherited>
         <dependencies>
           <dependency>
@@ -762,14 +765,15 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <!-- AnnotateFormatMethod is off because raft may know JSpecify alone; MissingSummary because a
-                   record that says all in its @param lines needs no sentence that repeats its name. -->
+                   record that says all in its @param lines needs no sentence that repeats its name.
+                   The other two are matters of style. -->
               <compilerArgs>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>-Xlint:all,-processing</arg>
                 <arg>-Werror</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*|${errorprone.excluded} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:AnnotateFormatMethod:OFF -Xep:MissingSummary:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*|${errorprone.excluded} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:AnnotateFormatMethod:OFF -Xep:MissingSummary:OFF -Xep:IfChainToSwitch:OFF -Xep:MixedMutabilityReturnType:OFF</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -43,7 +43,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
-      <version>7.10.1</version>
+      <version>7.12.0</version>
       <optional>true</optional>
     </dependency>
     <!-- Only programs that use the observers of observe/ bring these. -->
@@ -154,7 +154,7 @@
         <dependency>
           <groupId>org.testng</groupId>
           <artifactId>testng</artifactId>
-          <version>7.3.0</version>
+          <version>7.13.0</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>

@@ -50,15 +50,15 @@
               <goal>generate</goal>
             </goals>
             <configuration>
-              <protocVersion>${protoc.version}</protocVersion>
-              <binaryMavenPlugins>
-                <binaryMavenPlugin>
+              <protoc>${protoc.version}</protoc>
+              <plugins>
+                <plugin kind="binary-maven">
                   <groupId>io.grpc</groupId>
                   <artifactId>protoc-gen-grpc-java</artifactId>
                   <version>${grpc-generator.version}</version>
                   <options>@generated=omit</options>
-                </binaryMavenPlugin>
-              </binaryMavenPlugins>
+                </plugin>
+              </plugins>
             </configuration>
           </execution>
         </executions>

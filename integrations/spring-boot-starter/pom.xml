@@ -17,7 +17,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Boot's BOM is not imported, because Maven would download it for every build of the product. -->
     <spring-boot.version>4.2.1</spring-boot.version>
-    <shedlock.version>7.10.1</shedlock.version>
+    <shedlock.version>7.12.0</shedlock.version>
   </properties>
 
   <dependencies>
@@ -123,7 +123,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-      <version>2.21</version>
+      <version>2.23</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

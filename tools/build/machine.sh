@@ -38,9 +38,9 @@ product_version() {
   sed -n 's/^-Drevision=//p' "$build_tools/../../.mvn/maven.config"
 }
 
-# An installed Maven 3.8.7 or later is preferred, because its settings may name the only reachable mirror.
+# An installed Maven 3.10 or later is preferred, because its settings may name the only reachable mirror.
 has_installed_maven() {
-  local supported='Maven (3\.8\.[7-9]|3\.9|3\.[1-9][0-9])'
+  local supported='Maven 3\.[1-9][0-9]'
   [[ $(JAVA_HOME=$(find_jdk25) MAVEN_OPTS=-XX:TieredStopAtLevel=1 mvn -B -v 2>/dev/null) =~ $supported ]]
 }
 
@@ -65,7 +65,6 @@ is_there() {
     zlib) [ -e /usr/include/zlib.h ] ;;
     default-jre-headless) [ -x /usr/lib/jvm/default-java/bin/java ] ;;
     nft) command -v nft >/dev/null || [ -x /usr/sbin/nft ] ;;
-    python3-venv) /usr/bin/python3 -c 'import ensurepip' 2>/dev/null ;;
     python3-etcd3) [ -d /usr/lib/python3/dist-packages/etcd3 ] ;;
     *) command -v "$1" >/dev/null ;;
   esac
@@ -115,7 +114,7 @@ can_download_jdk() {
 # remedy THING INSTALL: prints how to get a missing tool.
 remedy() {
   if [ "$1" = mvn ]; then
-    echo '  mvn: apt-get install maven'
+    echo '  mvn: install Maven 3.10 or later'
     echo '    Without --no-install, Maven is downloaded if unzip is present: apt-get install unzip'
   elif [ "$1" != jdk ]; then
     printf '  %s: apt-get install %s\n' "$1" "$(package_of "$1")"

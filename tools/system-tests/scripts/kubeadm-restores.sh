@@ -6,10 +6,12 @@ cases=(two_timelines lost_password former_volumes encrypted first_chart latest_c
 # The guide's "docker build", with a local image in place of Maven's. The build needs no network.
 source_image() {
   ./keelson --version >/dev/null
-  printf '%s\n' 'FROM keelson-jdk:local' \
-    'RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends maven >/dev/null' \
+  local home
+  # shellcheck source=tools/build/machine.sh
+  home=$(. tools/build/machine.sh && maven -v | sed -n 's/^Maven home: //p')
+  printf '%s\n' 'FROM keelson-jdk:local' "COPY ${home##*/} /opt/maven" 'RUN ln -s /opt/maven/bin/mvn /usr/local/bin' \
     'COPY repository /root/.m2/repository' >"$state/Dockerfile"
-  tar -c --exclude=_remote.repositories -C "$state" Dockerfile -C "$HOME/.m2" repository |
+  tar -ch --exclude=_remote.repositories -C "$state" Dockerfile -C "${home%/*}" "${home##*/}" -C "$HOME/.m2" repository |
     quietly docker build --network host -t "$name-maven:local" -
   quietly docker build --network none -t keelson:source --build-arg "BUILD_IMAGE=$name-maven:local" \
     --build-arg RUN_IMAGE=keelson-base:local .

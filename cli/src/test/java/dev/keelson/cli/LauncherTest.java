@@ -80,7 +80,7 @@ class LauncherTest {
           .startsWith("keelson: required tools are missing:")
           .anyMatch(
               line -> line.contains("a JDK 25: KEELSON_JAVA_HOME=" + jre + " has no compiler"))
-          .contains("  mvn: apt-get install maven");
+          .contains("  mvn: install Maven 3.10 or later");
     }
   }
 

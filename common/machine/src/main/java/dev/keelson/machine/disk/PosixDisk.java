@@ -69,6 +69,7 @@ public final class PosixDisk implements Disk {
   }
 
   @Override
+  @SuppressWarnings("StreamResourceLeak") // closed here, after the method reference returns it
   public List<String> list(Path directory) throws IOException {
     try (var paths = pins.at(directory, Files::list)) {
       return paths.map(path -> path.getFileName().toString()).sorted().toList();

@@ -27,12 +27,12 @@ import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.server.state.auth.Client;
 import dev.keelson.server.state.journal.CommandWriter;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -98,7 +98,7 @@ record RateGate(RateLimits rates, MemoryBudget memoryBudget) {
         if (rule.isPresent()) {
           blocked.set(true);
           sink.resumeAfter(
-              TimeUnit.NANOSECONDS.toMillis(RateLimits.MAX_WAIT_NANOS),
+              Duration.ofNanos(RateLimits.MAX_WAIT_NANOS).toMillis(),
               () -> reject(rule, sink::fail));
         }
       }
