@@ -7,8 +7,7 @@ cases=(two_timelines lost_password former_volumes encrypted first_chart latest_c
 source_image() {
   ./keelson --version >/dev/null
   local home
-  # shellcheck source=tools/build/machine.sh
-  home=$(. tools/build/machine.sh && maven -v | sed -n 's/^Maven home: //p')
+  home=$(bash -c '. tools/build/machine.sh && maven -v' | sed -n 's/^Maven home: //p')
   printf '%s\n' 'FROM keelson-jdk:local' "COPY ${home##*/} /opt/maven" 'RUN ln -s /opt/maven/bin/mvn /usr/local/bin' \
     'COPY repository /root/.m2/repository' >"$state/Dockerfile"
   tar -ch --exclude=_remote.repositories -C "$state" Dockerfile -C "${home%/*}" "${home##*/}" -C "$HOME/.m2" repository |
