@@ -1,28 +1,29 @@
 package dev.keelson.server.api.service;
 
-import com.google.protobuf.ByteString;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.TreeMap;
 
 /** The keys that some deletes reach, kept as disjoint intervals. */
 final class KeyCoverage {
-  private static final Comparator<ByteString> ORDER =
-      ByteString.unsignedLexicographicalComparator();
-  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+  /** Of arrays, because protobuf's comparator makes several calls for each byte. */
+  private static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
+
+  private static final byte[] ZERO = new byte[1];
 
   /** End, exclusive, by start. */
-  private final TreeMap<ByteString, ByteString> intervals = new TreeMap<>(ORDER);
+  private final TreeMap<byte[], byte[]> intervals = new TreeMap<>(ORDER);
 
   /** A delete's range as the API names it; one without an upper bound never counts (T19). */
-  void add(ByteString key, ByteString rangeEnd) {
-    if (rangeEnd.isEmpty()) {
-      cover(key, key.concat(ZERO));
-    } else if (!rangeEnd.equals(ZERO)) {
+  void add(byte[] key, byte[] rangeEnd) {
+    if (rangeEnd.length == 0) {
+      cover(key, Arrays.copyOf(key, key.length + 1));
+    } else if (!Arrays.equals(rangeEnd, ZERO)) {
       cover(key, rangeEnd);
     }
   }
 
-  boolean contains(ByteString key) {
+  boolean contains(byte[] key) {
     var interval = intervals.floorEntry(key);
     return interval != null && ORDER.compare(key, interval.getValue()) < 0;
   }
@@ -49,7 +50,7 @@ final class KeyCoverage {
     return this;
   }
 
-  private void cover(ByteString from, ByteString to) {
+  private void cover(byte[] from, byte[] to) {
     if (ORDER.compare(from, to) >= 0) {
       return; // R4: an empty range
     }
@@ -68,7 +69,7 @@ final class KeyCoverage {
     intervals.put(start, end);
   }
 
-  private static ByteString later(ByteString one, ByteString other) {
+  private static byte[] later(byte[] one, byte[] other) {
     return ORDER.compare(one, other) >= 0 ? one : other;
   }
 }

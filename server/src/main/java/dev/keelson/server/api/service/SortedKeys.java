@@ -1,14 +1,14 @@
 package dev.keelson.server.api.service;
 
-import com.google.protobuf.ByteString;
+import java.util.Arrays;
 import java.util.TreeSet;
 
 /** A set of keys that can be asked for its smallest key from some point on. */
 final class SortedKeys {
-  private final TreeSet<ByteString> keys = new TreeSet<>(SortedKeys::compare);
+  private final TreeSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
 
   /** False if it is there already. */
-  boolean add(ByteString key) {
+  boolean add(byte[] key) {
     return keys.add(key);
   }
 
@@ -16,7 +16,7 @@ final class SortedKeys {
     return keys.size();
   }
 
-  Iterable<ByteString> ascending() {
+  Iterable<byte[]> ascending() {
     return keys;
   }
 
@@ -28,9 +28,9 @@ final class SortedKeys {
   }
 
   /** Whether a key lies in {@code [from, to)}. */
-  boolean hasKeyIn(ByteString from, ByteString to) {
+  boolean hasKeyIn(byte[] from, byte[] to) {
     var first = keys.ceiling(from);
-    return first != null && compare(first, to) < 0;
+    return first != null && Arrays.compareUnsigned(first, to) < 0;
   }
 
   /** Both sets as one; neither may be used any more. */
@@ -40,13 +40,5 @@ final class SortedKeys {
     }
     keys.addAll(other.keys);
     return this;
-  }
-
-  /** Protobuf's comparator makes several calls for each byte of a common prefix. */
-  private static int compare(ByteString first, ByteString second) {
-    int at = first.asReadOnlyByteBuffer().mismatch(second.asReadOnlyByteBuffer());
-    return at < 0 || at == Math.min(first.size(), second.size())
-        ? Integer.compare(first.size(), second.size())
-        : Byte.compareUnsigned(first.byteAt(at), second.byteAt(at));
   }
 }

@@ -1,6 +1,5 @@
 package dev.keelson.server.api.service;
 
-import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.status.EtcdError;
@@ -89,7 +88,7 @@ final class TxnValidator {
       for (var operation : operations) {
         if (operation.hasRequestDeleteRange()) {
           var delete = operation.getRequestDeleteRange();
-          deletes.add(delete.getKey(), delete.getRangeEnd());
+          deletes.add(delete.getKey().toByteArray(), delete.getRangeEnd().toByteArray());
         }
       }
       for (var operation : operations) {
@@ -98,14 +97,15 @@ final class TxnValidator {
         }
       }
       for (var operation : operations) {
-        if (operation.hasRequestPut() && !addPut(operation.getRequestPut().getKey())) {
+        if (operation.hasRequestPut()
+            && !addPut(operation.getRequestPut().getKey().toByteArray())) {
           return false;
         }
       }
       return true;
     }
 
-    private boolean addPut(ByteString key) {
+    private boolean addPut(byte[] key) {
       return !deletes.contains(key) && puts.add(key);
     }
 
