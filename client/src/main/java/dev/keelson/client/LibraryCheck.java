@@ -30,8 +30,6 @@ final class LibraryCheck {
   private static final String API = "io.grpc.Status";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private static volatile boolean hasConnected;
-
   private LibraryCheck() {}
 
   /** Throws an {@link IllegalStateException} that names the conflict and its remedy. */
@@ -48,9 +46,8 @@ final class LibraryCheck {
     try {
       Class.forName("io.grpc.netty.NettyClientTransport");
       requireProviders();
-      if (!hasConnected && hasMixedVersions()) {
+      if (hasMixedVersions()) {
         tryToConnect();
-        hasConnected = true;
       }
     } catch (ClassNotFoundException e) {
       // A gRPC release may rename a class.
