@@ -72,6 +72,7 @@ func pods(t *testing.T) (context.Context, stored) {
 	versioner := storage.APIObjectVersioner{}
 	store, err := etcd3.New(client, compactor, codec,
 		func() runtime.Object { return &example.Pod{} }, func() runtime.Object { return &example.PodList{} },
+		storagetesting.PodReverseKeyFunc("/pods", true),
 		"", "/pods/", schema.GroupResource{Resource: "pods"}, storagetesting.NewPrefixTransformer([]byte("as stored:"), false),
 		etcd3.NewDefaultLeaseManagerConfig(), etcd3.NewDefaultDecoder(codec, versioner), versioner)
 	must(t, err)
@@ -83,8 +84,8 @@ func pods(t *testing.T) (context.Context, stored) {
 func (s stored) compaction(ctx context.Context, t *testing.T, resourceVersion string) {
 	revision, err := storage.APIObjectVersioner{}.ParseResourceVersion(resourceVersion)
 	must(t, err)
-	version, _, _, err := etcd3.Compact(ctx, s.client.Client, 0, int64(revision))
-	if err != nil { // The mark had another version, which is known now.
+	version, _, compacted, err := etcd3.Compact(ctx, s.client.Client, 0, int64(revision))
+	if err == nil && compacted != int64(revision) { // The mark had another version, which is known now.
 		_, _, _, err = etcd3.Compact(ctx, s.client.Client, version, int64(revision))
 	}
 	must(t, err)
@@ -118,7 +119,6 @@ func must(t *testing.T, err error) {
 func TestOfKubernetes(t *testing.T) {
 	type test = func(ctx context.Context, t *testing.T, store storage.Interface)
 	for name, run := range map[string]test{
-		"Get":                        storagetesting.RunTestGet,
 		"ListPaging":                 storagetesting.RunTestListPaging,
 		"ListRecursivePrefix":        storagetesting.RunTestGetListRecursivePrefix,
 		"NamespaceScopedList":        storagetesting.RunTestNamespaceScopedList,
@@ -135,6 +135,10 @@ func TestOfKubernetes(t *testing.T) {
 			run(ctx, t, store)
 		})
 	}
+	t.Run("Get", func(t *testing.T) {
+		ctx, store := pods(t)
+		storagetesting.RunTestGet(ctx, t, store, store.otherWrite)
+	})
 	t.Run("List", func(t *testing.T) {
 		ctx, store := pods(t)
 		storagetesting.RunTestList(ctx, t, store, store.compaction, false,
