@@ -27,6 +27,8 @@ public record MemberTuning(
     long maxLaggingBytes,
     long waitingEntryBytes,
     int quotaStepKeys) {
+  /** RocksDB would flush large values at 48 MiB, and leave a small second file for this flush. */
+  private static final long FLUSH_BYTES = 40L << 20;
 
   /** What a member in production has, with so much heap. */
   public static MemberTuning of(long heapBytes) {
@@ -43,7 +45,7 @@ public record MemberTuning(
         offHeapBytes > inHeap ? store.withOffHeapCache(offHeapBytes) : store.withCacheBytes(inHeap),
         WalConfig.DEFAULT.withQueue(WalConfig.DEFAULT.queueAppends(), waitingBytes),
         WatchLimits.of(heapBytes),
-        64L << 20,
+        FLUSH_BYTES,
         30_000_000_000L,
         512L << 20,
         waitingBytes,

@@ -33,7 +33,6 @@ public final class EmbeddedClusterBuilder {
     // than a server of its own would.
     flag("block-cache-bytes", Integer.toString(16 << 20));
     flag("memtable-bytes", Integer.toString(16 << 20));
-    flag("wal-segment-bytes", Integer.toString(16 << 20));
     // A browser on the same machine reaches the members' ports.
     flag("cors", "loopback");
   }

@@ -384,7 +384,7 @@ public enum Flag {
       "bcrypt cost of password hashes, from 4 to 31; each step doubles the hashing time"),
 
   WAL_SEGMENT_BYTES(
-      Section.RESOURCES, "wal-segment-bytes", "67108864", "size of each WAL segment file"),
+      Section.RESOURCES, "wal-segment-bytes", "16777216", "size of each WAL segment file"),
   WAL_CACHE_BYTES(
       Section.RESOURCES,
       "wal-cache-bytes",

@@ -18,12 +18,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Prepares the next segment's file with zeros while the present one is being written, so that no
  * sync of the log waits for the file system to allocate. Works in small steps with a sync each: a
- * sync of the writer meets one of them at most. Also closes deleted segments, because freeing the
- * pages and blocks of one takes the kernel 20 to 40 ms.
+ * sync of the writer meets one of them at most. Also closes deleted segments, which frees their
+ * blocks. The disk may discard those at once, so it gets time for syncs between two segments.
  */
 final class PreparedSegments implements SegmentSource, Round {
   private static final Logger LOG = LoggerFactory.getLogger(PreparedSegments.class);
-  private static final int MAX_DELETED = 4;
+  private static final int MAX_DELETED = 16;
+  private static final long FREE_PAUSE_NANOS = 20_000_000;
 
   private final Disk disk;
   private final Path directory;
@@ -35,6 +36,10 @@ final class PreparedSegments implements SegmentSource, Round {
   private final Worker worker;
   private volatile boolean wanted;
   private volatile boolean stopped;
+
+  /** Whether the worker has just closed a segment, and will continue after its pause. */
+  private volatile boolean freeing;
+
   private boolean started;
   private int prepared;
 
@@ -86,10 +91,10 @@ final class PreparedSegments implements SegmentSource, Round {
     try {
       disk.delete(segment);
     } finally {
-      if (file != null && deleted.offer(file)) {
-        worker.wake();
-      } else if (file != null) {
+      if (file != null && !deleted.offer(file)) {
         file.close();
+      } else if (file != null && !freeing) {
+        worker.wake();
       }
     }
   }
@@ -102,29 +107,32 @@ final class PreparedSegments implements SegmentSource, Round {
     }
   }
 
-  private void closeDeleted() {
-    for (var file = deleted.poll(); file != null; file = deleted.poll()) {
-      try {
-        file.close();
-      } catch (IOException e) {
-        LOG.warn("failed to close a deleted WAL segment: error={}", e.toString());
-      }
+  private static void free(DiskFile segment) {
+    try {
+      segment.close();
+    } catch (IOException e) {
+      LOG.warn("failed to close a deleted WAL segment: error={}", e.toString());
     }
   }
 
   @Override
   public long run() {
-    closeDeleted();
     if (wanted) {
       prepare(directory.resolve("prepared-" + prepared++ + TEMPORARY_SUFFIX));
       wanted = false;
     }
-    return WHEN_WOKEN;
+    var segment = deleted.poll();
+    freeing = segment != null;
+    if (segment == null) {
+      return WHEN_WOKEN;
+    }
+    free(segment);
+    return FREE_PAUSE_NANOS;
   }
 
   @Override
   public boolean hasWork() {
-    return wanted || !deleted.isEmpty();
+    return wanted || (!freeing && !deleted.isEmpty());
   }
 
   private void prepare(Path path) {
@@ -166,7 +174,8 @@ final class PreparedSegments implements SegmentSource, Round {
   public void close() throws IOException {
     stopped = true;
     worker.close();
-    closeDeleted();
+    deleted.forEach(PreparedSegments::free);
+    deleted.clear();
     Blank unused = ready.getAndSet(null);
     if (unused != null) {
       unused.file().close();

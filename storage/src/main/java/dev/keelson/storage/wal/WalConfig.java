@@ -17,9 +17,10 @@ public record WalConfig(
 
   /**
    * The tail is short: entries that are soon dropped cost the garbage collector nothing, and
-   * followers further behind are served from the page cache.
+   * followers further behind are served from the page cache. Segments are small, because a disk
+   * that discards the blocks of a deleted one may delay all syncs until it has finished.
    */
-  public static final WalConfig DEFAULT = new WalConfig(64 * MIB, MIB, MIB, 32_768, 64L * MIB);
+  public static final WalConfig DEFAULT = new WalConfig(16 * MIB, MIB, MIB, 32_768, 64L * MIB);
 
   public WalConfig {
     checkRange("segmentBytes", segmentBytes, 1 << 10, 1 << 30);

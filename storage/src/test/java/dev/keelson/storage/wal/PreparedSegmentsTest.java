@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.ManualWorker;
+import dev.keelson.machine.work.Round;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,22 +20,27 @@ class PreparedSegmentsTest {
   @TempDir private Path directory;
 
   @Test
-  void workerFreesAFewDeletedSegmentsAndCloseFreesTheRest() throws IOException {
+  void workerPausesAfterEachDeletedSegmentAndCloseFreesTheRest() throws IOException {
     assumeTrue(DESCRIPTORS.isDirectory(), "needs Linux");
     var worker = new ManualWorker();
     var config = WalConfig.DEFAULT.withSegmentBytes(1 << 10);
     try (var source = new PreparedSegments(new PosixDisk(), directory, config, _ -> {}, worker)) {
       source.expectDeletions();
-      for (int i = 0; i < 10; i++) {
+      for (int i = 0; i < 20; i++) {
         source.delete(Files.createFile(directory.resolve(i + ".wal")));
       }
       assertThat(directory).isEmptyDirectory();
-      assertThat(openSegments()).isEqualTo(4);
+      assertThat(openSegments()).isEqualTo(16);
 
-      long _ = worker.run();
-      assertThat(openSegments()).isZero();
+      for (int left = 15; left >= 0; left--) {
+        assertThat(worker.run()).isPositive().isLessThan(Round.WHEN_WOKEN);
+        assertThat(openSegments()).isEqualTo(left);
+        assertThat(source.hasWork()).as("cuts the pause short").isFalse();
+      }
+      assertThat(worker.run()).isEqualTo(Round.WHEN_WOKEN);
 
       source.delete(Files.createFile(directory.resolve("last.wal")));
+      assertThat(source.hasWork()).isTrue();
     }
     assertThat(openSegments()).isZero();
   }
