@@ -89,6 +89,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     var encoder =
         new DefaultHttp2ConnectionEncoder(
             connection, floods.observe(new DefaultHttp2FrameWriter(headers)));
+    var pings = new PingAcks(encoder, clock);
     var reader =
         new DefaultHttp2FrameReader(new RequestHeadersDecoder()) {
           @Override
@@ -96,7 +97,7 @@ final class Http2Handler extends Http2ConnectionHandler {
               ChannelHandlerContext context, ByteBuf input, Http2FrameListener listener)
               throws Http2Exception {
             super.readFrame(
-                context, input, new InboundFrames(listener, connection, floods, maxStreams));
+                context, input, new InboundFrames(listener, connection, floods, pings, maxStreams));
           }
         };
     var decoder =
@@ -106,7 +107,7 @@ final class Http2Handler extends Http2ConnectionHandler {
             reader,
             Http2PromisedRequestVerifier.ALWAYS_VERIFY,
             /* autoAckSettings= */ true,
-            /* autoAckPing= */ true,
+            /* autoAckPing= */ false,
             /* validateHeaders= */ true,
             /* validateRequiredPseudoHeaders= */ true);
     var settings =

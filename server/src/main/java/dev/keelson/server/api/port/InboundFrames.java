@@ -23,13 +23,19 @@ import io.netty.handler.codec.http2.Http2Settings;
 final class InboundFrames extends Http2FrameListenerDecorator {
   private final Http2Connection connection;
   private final FloodLimits floods;
+  private final PingAcks pings;
   private final int maxStreams;
 
   InboundFrames(
-      Http2FrameListener next, Http2Connection connection, FloodLimits floods, int maxStreams) {
+      Http2FrameListener next,
+      Http2Connection connection,
+      FloodLimits floods,
+      PingAcks pings,
+      int maxStreams) {
     super(next);
     this.connection = connection;
     this.floods = floods;
+    this.pings = pings;
     this.maxStreams = maxStreams;
   }
 
@@ -139,6 +145,9 @@ final class InboundFrames extends Http2FrameListenerDecorator {
   public void onWindowUpdateRead(ChannelHandlerContext context, int streamId, int increment)
       throws Http2Exception {
     received(context);
+    if (streamId == 0) {
+      pings.windowUpdated(context, increment);
+    }
     if (!isAfterGoAway(streamId)) {
       super.onWindowUpdateRead(context, streamId, increment);
     }
@@ -160,6 +169,7 @@ final class InboundFrames extends Http2FrameListenerDecorator {
 
   @Override
   public void onPingRead(ChannelHandlerContext context, long data) throws Http2Exception {
+    pings.pinged(context, data);
     super.onPingRead(context, data);
     floods.countPing();
     received(context);

@@ -1,17 +1,22 @@
 package dev.keelson.server.api.port;
 
+import static dev.keelson.server.api.port.PingAcks.BANDWIDTH_PING;
 import static io.netty.handler.codec.http2.Http2FrameTypes.DATA;
 import static io.netty.handler.codec.http2.Http2FrameTypes.HEADERS;
+import static io.netty.handler.codec.http2.Http2FrameTypes.PING;
 import static io.netty.handler.codec.http2.Http2FrameTypes.RST_STREAM;
 import static io.netty.handler.codec.http2.Http2FrameTypes.SETTINGS;
 import static io.netty.handler.codec.http2.Http2FrameTypes.WINDOW_UPDATE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.server.api.call.CallBudget;
 import dev.keelson.server.api.call.ConnectionMeter;
 import dev.keelson.server.api.call.MemoryBudget;
+import dev.keelson.testing.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -21,12 +26,16 @@ import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of a connection that depend on time, with a clock that stands still. */
@@ -120,6 +129,74 @@ class Http2HandlerTest {
     assertThat(channel.isOpen()).isTrue();
     send(RST_STREAM, 0, 1, new byte[4]);
     assertThat(channel.isOpen()).isFalse();
+  }
+
+  /** Returns the number of acknowledgements that the member has sent since the last call. */
+  private int pingAcks() {
+    return output().split("\0\0\b\6\1\0\0\0\0", -1).length - 1;
+  }
+
+  private void ping(long data) {
+    send(PING, 0, 0, Longs.toByteArray(data));
+  }
+
+  private void pass(long nanos) {
+    clock.advance(nanos);
+    channel.advanceTimeBy(nanos, TimeUnit.NANOSECONDS);
+    channel.runScheduledPendingTasks();
+  }
+
+  @Test
+  void frequentBandwidthPingsWaitButOtherPingsDoNot() {
+    ping(BANDWIDTH_PING);
+    assertThat(pingAcks()).isOne();
+
+    ping(BANDWIDTH_PING);
+    pass(PingAcks.INTERVAL_NANOS - 1);
+    assertThat(pingAcks()).isZero();
+    ping(0);
+    assertThat(pingAcks()).isOne();
+
+    pass(1);
+    assertThat(pingAcks()).isOne();
+  }
+
+  @Test
+  void bandwidthPingDoesNotWaitDuringALargeTransfer() {
+    ping(BANDWIDTH_PING);
+    ping(BANDWIDTH_PING);
+    send(WINDOW_UPDATE, 0, 0, Ints.toByteArray(16_384));
+    assertThat(pingAcks()).isOne();
+
+    send(WINDOW_UPDATE, 0, 0, Ints.toByteArray(16_384));
+    assertThat(pingAcks()).isOne();
+    send(WINDOW_UPDATE, 0, 0, Ints.toByteArray(32_768));
+    ping(BANDWIDTH_PING);
+    assertThat(pingAcks()).isOne();
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void everyPingIsAcknowledgedOnceAndInTime(long seed) {
+    var random = new Random(seed);
+    int unacknowledged = 0;
+    for (int step = 0; step < 1_000; step++) {
+      int choice = random.nextInt(10);
+      if (choice < 4) {
+        ping(choice == 0 ? random.nextLong() : BANDWIDTH_PING);
+        unacknowledged++;
+      } else if (choice < 7) {
+        send(WINDOW_UPDATE, 0, 0, Ints.toByteArray(random.nextInt(1, 20_000)));
+      } else {
+        pass(choice == 9 ? PingAcks.INTERVAL_NANOS : random.nextLong(PingAcks.INTERVAL_NANOS / 4));
+      }
+      unacknowledged -= pingAcks();
+      assertThat(unacknowledged).isBetween(0, choice == 9 ? 0 : 1);
+    }
+  }
+
+  static LongStream seeds() {
+    return Seeds.of(Http2HandlerTest.class, 5);
   }
 
   private void respond(int stream, boolean last) {
