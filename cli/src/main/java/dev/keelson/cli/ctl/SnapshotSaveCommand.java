@@ -17,7 +17,7 @@ import java.util.Optional;
 public final class SnapshotSaveCommand implements CtlCommand {
   public static final Duration NO_LIMIT = Duration.ofDays(365);
 
-  /** Messages of 32 KiB that may come while others are written. */
+  /** Messages of up to 32 KiB that may come while others are written. */
   private static final int MESSAGES_AHEAD = 64;
 
   @Override

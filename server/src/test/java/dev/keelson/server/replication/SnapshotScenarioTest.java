@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @Tag("safety")
 class SnapshotScenarioTest {
-  private static final int BLOB_BYTES = 32 << 10;
+  private static final int BLOB_BYTES = 28 << 10;
   private static final int DIGEST_BYTES = 32;
 
   /** More than the buffers on the way hold: a client that stops reading stops the member. */

@@ -13,7 +13,8 @@ import java.security.NoSuchAlgorithmException;
  * of bytes behind it, and at last the SHA-256 of all.
  */
 final class SnapshotBlobs extends OutputStream {
-  private static final int BLOB_BYTES = 32 << 10;
+  /** For each message above 32 KiB, Go's gRPC library clears a buffer of 1 MiB. */
+  private static final int BLOB_BYTES = 28 << 10;
 
   private final SnapshotQueue queue;
   private final MessageDigest digest = sha256();

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * maker waits while there are many, and learns here when nobody takes them any more.
  */
 final class SnapshotQueue {
-  /** A mebibyte. */
+  /** About a mebibyte. */
   private static final int MAX_MESSAGES = 32;
 
   /** Waking a thread costs more than making a message: each works on many, then wakes the other. */
