@@ -3,6 +3,7 @@ package dev.keelson.etcd.store;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.keelson.api.authpb.Role;
 import dev.keelson.api.authpb.User;
 import dev.keelson.api.etcdserverpb.AlarmMember;
@@ -167,7 +168,12 @@ public final class EtcdStore implements Closeable {
   private <M extends MessageLite> M parse(Parser<M> parser, byte[] encoded, String bucket)
       throws BoltException {
     try {
-      return parser.parseFrom(encoded);
+      // The array belongs to this item, so the message can share it.
+      var input = UnsafeByteOperations.unsafeWrap(encoded).newCodedInput();
+      input.enableAliasing(true);
+      M message = parser.parseFrom(input);
+      input.checkLastTagWas(0);
+      return message;
     } catch (InvalidProtocolBufferException e) {
       throw broken(bucket, String.valueOf(e.getMessage()));
     }

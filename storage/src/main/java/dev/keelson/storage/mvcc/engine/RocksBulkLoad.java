@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.IngestExternalFileOptions;
@@ -17,24 +19,34 @@ import org.rocksdb.SstFileWriter;
 
 /**
  * Writes values directly into table files of the last level ("keelson-tables"), so that they pass
- * through no memtable and need no merge. The indexes are not sorted, and take the usual path.
+ * through no memtable and need no merge. Each file is synced and added while the next one is
+ * written ("keelson-ingest"). The indexes are not sorted, and take the usual path.
  */
 final class RocksBulkLoad implements BulkLoad, EngineBatch.Visitor {
   private final RocksEngine engine;
-  private final Path file;
+  private final Path directory;
   private final Options options;
-  private final EnvOptions environment = new EnvOptions();
+  private final EnvOptions environment;
   private final Pipeline tables = new Pipeline("keelson-tables");
+
+  /** Gets its tasks from the thread of {@link #tables}. */
+  private final Pipeline ingestions = new Pipeline("keelson-ingest");
+
+  /** The full tables that are still open. After a failure, no task closes them. */
+  private final Set<SstFileWriter> full = ConcurrentHashMap.newKeySet();
+
   private final EngineBatch others = new EngineBatch();
   private List<Map.Entry<byte[], byte[]>> values = new ArrayList<>();
 
-  /** Used by the pipeline's thread. */
+  // Used by the thread of the tables.
   private @Nullable SstFileWriter table;
+  private int fileNumber;
 
   RocksBulkLoad(RocksEngine engine, RocksResources resources) {
     this.engine = engine;
-    this.file = resources.directory().path().resolve("values.import");
+    this.directory = resources.directory().path();
     this.options = new Options(resources.options(), resources.familyOptions(Family.CHANGES));
+    this.environment = new EnvOptions().setBytesPerSync(resources.options().bytesPerSync());
   }
 
   @Override
@@ -68,27 +80,39 @@ final class RocksBulkLoad implements BulkLoad, EngineBatch.Visitor {
     try {
       if (table == null) {
         table = new SstFileWriter(environment, options);
-        table.open(file.toString());
+        table.open(currentFile().toString());
       }
       for (var entry : entries) {
         table.put(entry.getKey(), entry.getValue());
       }
       if (table.fileSize() >= RocksResources.VALUE_FILE_BYTES) {
-        ingest();
+        endTable();
       }
     } catch (RocksDBException e) {
       throw engine.failure("write", e);
     }
   }
 
-  private void ingest() {
-    if (table == null) {
-      return;
-    }
-    try (var full = table) {
+  private Path currentFile() {
+    return directory.resolve("values-" + fileNumber + ".import");
+  }
+
+  private void endTable() {
+    var written = table;
+    if (written != null) {
+      Path file = currentFile();
       table = null;
-      full.finish();
-      linkOrCopy();
+      fileNumber++;
+      full.add(written);
+      ingestions.add(() -> ingest(written, file));
+    }
+  }
+
+  private void ingest(SstFileWriter written, Path file) {
+    full.remove(written);
+    try (written) {
+      written.finish();
+      linkOrCopy(file);
     } catch (RocksDBException e) {
       throw engine.failure("write", e);
     } catch (IOException e) {
@@ -97,7 +121,7 @@ final class RocksBulkLoad implements BulkLoad, EngineBatch.Visitor {
   }
 
   /** RocksDB does not fall back to a copy after the EPERM of a file system without links. */
-  private void linkOrCopy() throws RocksDBException, IOException {
+  private void linkOrCopy(Path file) throws RocksDBException, IOException {
     var family = engine.handle(Family.CHANGES);
     var files = List.of(file.toString());
     try (var ingestion = new IngestExternalFileOptions()) {
@@ -117,13 +141,16 @@ final class RocksBulkLoad implements BulkLoad, EngineBatch.Visitor {
 
   @Override
   public void finish() {
-    tables.add(this::ingest);
+    tables.add(this::endTable);
     tables.await();
+    ingestions.await();
   }
 
   @Override
   public void close() {
     tables.close();
+    ingestions.close();
+    full.forEach(SstFileWriter::close);
     if (table != null) {
       table.close();
     }

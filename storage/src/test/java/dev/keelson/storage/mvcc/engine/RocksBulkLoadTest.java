@@ -2,8 +2,10 @@ package dev.keelson.storage.mvcc.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Random;
@@ -53,6 +55,28 @@ class RocksBulkLoadTest {
 
       assertThatThrownBy(load::finish).isInstanceOf(EngineException.class);
       assertThat(engine.get(Family.CHANGES, key(2))).isEmpty();
+    }
+  }
+
+  @Test
+  void failureToAddAFileFailsTheLoadAndAddsNoLaterFile() throws IOException {
+    Path directory = folder.resolve("kv");
+    try (var engine = RocksEngine.open(directory, EngineConfig.small());
+        var load = engine.bulkLoad()) {
+      load.write(batch(0, value(0)));
+      Path first = directory.resolve("values-0.import");
+      await().until(() -> Files.exists(first));
+      Files.delete(first);
+
+      assertThatThrownBy(
+              () -> {
+                for (int i = 1; i < VALUES; i++) {
+                  load.write(batch(i, value(i)));
+                }
+                load.finish();
+              })
+          .isInstanceOf(EngineException.class);
+      assertThat(engine.get(Family.CHANGES, key(VALUES - 1))).isEmpty();
     }
   }
 
