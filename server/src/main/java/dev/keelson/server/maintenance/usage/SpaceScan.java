@@ -1,6 +1,7 @@
 package dev.keelson.server.maintenance.usage;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import com.google.protobuf.ByteString;
@@ -22,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The worker that sums up the store by prefix ("keelson-usage"). It scans only after a change, in
- * steps of 2 ms. It uses 0.2% of a core, or 1% while the store's size differs by over 10% from the
- * last scan. Its results may be read by any thread.
+ * steps of 2 ms. It uses 0.2% of a core. It uses 1% for the first scan, and while the store's size
+ * differs by over 10% from the last scan and keeps changing by 10% a minute. Its results may be
+ * read by any thread.
  */
 public final class SpaceScan extends ReportingRound {
   public static final String WORKER = "keelson-usage";
@@ -33,7 +35,7 @@ public final class SpaceScan extends ReportingRound {
   private static final long EMPTY_INTERVAL_NANOS = SECONDS.toNanos(1);
   private static final long STEP_NANOS = MILLISECONDS.toNanos(2);
   private static final int PAUSE_PER_STEP = 499;
-  private static final int OUTDATED_PAUSE_PER_STEP = 99;
+  private static final int URGENT_PAUSE_PER_STEP = 99;
 
   /** A step during which the process was paused must not stop the scan for hours. */
   private static final long MAX_PAUSE_NANOS = SECONDS.toNanos(5);
@@ -47,6 +49,7 @@ public final class SpaceScan extends ReportingRound {
   // Confined to the worker.
   private @Nullable MvccStore scanned;
   private @Nullable Pass pass;
+  private @Nullable StoreMark previous;
 
   /**
    * Creates the rounds for a worker.
@@ -83,6 +86,7 @@ public final class SpaceScan extends ReportingRound {
     try (var view = store.openView()) {
       var now = mark(view);
       long pause = step(view, now);
+      previous = now;
       return now.storedBytes() == 0 ? EMPTY_INTERVAL_NANOS : pause;
     } catch (EngineException e) {
       pass = null;
@@ -103,7 +107,7 @@ public final class SpaceScan extends ReportingRound {
     }
     var result = pass.step(view, () -> clock.nanoTime() - now.nanos() >= STEP_NANOS);
     if (result.isEmpty()) {
-      int factor = isOutdated(now) ? OUTDATED_PAUSE_PER_STEP : PAUSE_PER_STEP;
+      int factor = isUrgent(now) ? URGENT_PAUSE_PER_STEP : PAUSE_PER_STEP;
       return Math.min((clock.nanoTime() - now.nanos()) * factor, MAX_PAUSE_NANOS);
     }
     pass = null;
@@ -112,11 +116,13 @@ public final class SpaceScan extends ReportingRound {
   }
 
   /** Writes that a compaction has offset since, as in a steady state, change few of the sums. */
-  private boolean isOutdated(StoreMark now) {
-    return trend
-        .map(known -> known.summary().mark().storedBytes())
-        .map(bytes -> Math.abs(now.storedBytes() - bytes) > bytes / 10)
-        .orElse(true);
+  private boolean isUrgent(StoreMark now) {
+    if (trend.isEmpty() || previous == null) {
+      return true;
+    }
+    double minutes = (double) (now.nanos() - previous.nanos()) / MINUTES.toNanos(1);
+    return now.changeSince(trend.get().summary().mark()) > 0.1
+        && now.changeSince(previous) > 0.1 * minutes;
   }
 
   private void publish(Summary summary) {

@@ -18,6 +18,11 @@ record StoreMark(long nanos, long revision, long storedBytes, long removedBytes)
     return revision == other.revision && removedBytes == other.removedBytes;
   }
 
+  /** How much the store has grown or shrunk, as a share of its earlier size. */
+  double changeSince(StoreMark earlier) {
+    return Math.abs(storedBytes - earlier.storedBytes) / Math.max(1.0, earlier.storedBytes);
+  }
+
   /** All bytes that were ever written. */
   long writtenBytes() {
     return storedBytes + removedBytes;

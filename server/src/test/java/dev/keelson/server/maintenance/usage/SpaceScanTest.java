@@ -83,6 +83,7 @@ class SpaceScanTest {
     store.put("/import/large", 100_000);
 
     assertThat(store.after(MINUTE)).isLessThanOrEqualTo(stable.dividedBy(5));
+    assertThat(store.after(Duration.ofSeconds(1))).as("after the import").isEqualTo(stable);
   }
 
   @Test
