@@ -17,6 +17,8 @@ final class PendingAnswers implements ReadMemory {
    */
   private static final int HEAP_SHARE = 8;
 
+  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
   /**
    * The most keys in the ranges of one command. They take some seconds, in which nothing else is
    * applied.
@@ -34,7 +36,7 @@ final class PendingAnswers implements ReadMemory {
   }
 
   static PendingAnswers fittingTheHeap() {
-    return new PendingAnswers(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    return new PendingAnswers(HEAP_BYTES / HEAP_SHARE);
   }
 
   /** Bytes of all results since the last {@link #clear}. */

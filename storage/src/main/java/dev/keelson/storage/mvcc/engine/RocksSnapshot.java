@@ -19,31 +19,30 @@ final class RocksSnapshot implements EngineSnapshot {
 
   private final RocksEngine engine;
   private final Snapshot snapshot;
-  private final ReadOptions options;
 
-  /** Created on first use, because every batch has a snapshot. Guarded by this. */
+  // Created on first use, because every batch has a snapshot. Written under this lock.
+  private volatile @Nullable ReadOptions options;
   private @Nullable ReadOptions uncached;
 
   /** Takes over one use of the engine. */
   RocksSnapshot(RocksEngine engine) {
     this.engine = engine;
     this.snapshot = engine.db().getSnapshot();
-    this.options = new ReadOptions().setSnapshot(snapshot);
   }
 
   @Override
   public Optional<byte[]> get(Family family, byte[] key) {
-    return engine.getAt(family, key, options);
+    return engine.getAt(family, key, options());
   }
 
   @Override
   public boolean mayExist(Family family, byte[] key) {
-    return engine.db().keyMayExist(engine.handle(family), options, key, null);
+    return engine.db().keyMayExist(engine.handle(family), options(), key, null);
   }
 
   @Override
   public int copy(Family family, byte[] key, byte[] target, int at, int length) {
-    var read = length < MIN_UNCACHED_BYTES ? options : uncached();
+    var read = length < MIN_UNCACHED_BYTES ? options() : uncached();
     try {
       return engine.db().get(engine.handle(family), read, key, 0, key.length, target, at, length);
     } catch (RocksDBException e) {
@@ -51,21 +50,33 @@ final class RocksSnapshot implements EngineSnapshot {
     }
   }
 
+  private ReadOptions options() {
+    var existing = options;
+    return existing != null ? existing : createOptions();
+  }
+
+  private synchronized ReadOptions createOptions() {
+    if (options == null) {
+      options = new ReadOptions().setSnapshot(snapshot);
+    }
+    return options;
+  }
+
   private synchronized ReadOptions uncached() {
     if (uncached == null) {
-      uncached = new ReadOptions(options).setFillCache(false);
+      uncached = new ReadOptions(options()).setFillCache(false);
     }
     return uncached;
   }
 
   @Override
   public EngineIterator iterate(Family family, byte[] from, byte[] to) {
-    return new RocksCursor(engine, family, options, from, to);
+    return new RocksCursor(engine, family, options(), from, to);
   }
 
   @Override
   public EngineIterator iterateInSteps(Family family, byte[] from, byte[] to) {
-    try (var limited = new ReadOptions(options).setMaxSkippableInternalKeys(MAX_SKIPPED)) {
+    try (var limited = new ReadOptions(options()).setMaxSkippableInternalKeys(MAX_SKIPPED)) {
       return new RocksCursor(engine, family, limited, from, to);
     }
   }
@@ -82,7 +93,9 @@ final class RocksSnapshot implements EngineSnapshot {
     if (uncached != null) {
       uncached.close();
     }
-    options.close();
+    if (options != null) {
+      options.close();
+    }
     engine.db().releaseSnapshot(snapshot);
     engine.release();
   }
