@@ -33,6 +33,18 @@ final class RuntimeSubstitutions {
     }
   }
 
+  /**
+   * While collections take under 5% of the time, the policy shrinks the eden space to 4 MiB. Each
+   * one pauses the member for a millisecond, so this stops at the initial size.
+   */
+  @TargetClass(className = "com.oracle.svm.core.genscavenge.AdaptiveCollectionPolicy")
+  static final class AdaptivePolicy {
+    @Substitute
+    static UnsignedWord adjustEdenForFootprint(UnsignedWord eden, UnsignedWord edenAndPromoted) {
+      return eden.aboveThan(12 << 20) ? eden.subtract(512 << 10) : eden; // by one chunk
+    }
+  }
+
   /** In Java 25.0.5, this method calls a new native one, which GraalVM up to 25.0.4 lacks. */
   @TargetClass(Reference.class)
   static final class References {

@@ -128,6 +128,26 @@ class NativeProgramTest {
         "--snapshot-catchup-entries=100");
   }
 
+  /** Members reject frames with a wrong CRC-32C, which the native program computes in C. */
+  @Test
+  void checksumsOfAllLengthsEqualThoseOfTheJvm() {
+    Clusters.prepared(
+        2,
+        cluster -> {
+          cluster.member(0).become(Program.Keelson.onJvm());
+          cluster.startAll();
+          bash(
+              cluster.endpoints(),
+              """
+              for size in {1400..3200..29} 10240 1400000; do
+                head -c $size /dev/urandom | keelson put k$size
+              done
+              """);
+          StoreCheck.hashesAgree(cluster);
+          cluster.members().forEach(it -> assertThat(it.logText()).doesNotContain("checksum"));
+        });
+  }
+
   /** With the JDK's default of 30 s, ten moves would exceed the timeout. */
   @Test
   @Timeout(value = 2, unit = TimeUnit.MINUTES)
