@@ -1,5 +1,6 @@
 package dev.keelson.etcd.store;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
@@ -108,7 +109,10 @@ public final class EtcdStore implements Closeable {
           ChangeKey key = changeKey(encoded);
           KeyValue keyValue = parse(KeyValue.parser(), value, EtcdBuckets.KEY);
           if (!keyValue.getKey().isEmpty()) {
-            consumer.change(new StoredChange(key.main(), key.sub(), key.delete(), keyValue));
+            // A consumer that keeps only the key must not retain the array with the value.
+            var name = ByteString.copyFrom(keyValue.getKey().asReadOnlyByteBuffer());
+            var change = keyValue.toBuilder().setKey(name).build();
+            consumer.change(new StoredChange(key.main(), key.sub(), key.delete(), change));
           }
         });
   }

@@ -9,8 +9,10 @@ import dev.keelson.etcd.bolt.BoltWriter;
 import dev.keelson.etcd.bolt.BucketContent;
 import dev.keelson.etcd.bolt.ItemConsumer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -42,6 +44,18 @@ class EtcdStoreTest {
     Path file = Samples.directory(name, folder).resolve(Path.of("member", "snap", "db"));
 
     check(file, Samples.lines(name + ".db-alone.jsonl"));
+  }
+
+  @Test
+  void keyOfAChangeDoesNotRetainItsValue() throws IOException {
+    var keys = new ArrayList<ByteBuffer>();
+    for (String name : SNAPSHOTS) {
+      try (var store = EtcdStore.open(Samples.snapshot(name, folder))) {
+        store.changes(change -> keys.add(change.keyValue().getKey().asReadOnlyByteBuffer()));
+      }
+    }
+
+    assertThat(keys).isNotEmpty().allMatch(key -> key.capacity() == key.remaining());
   }
 
   private static void check(Path file, List<String> expected) throws IOException {
