@@ -9,12 +9,18 @@ enum { LANE_BYTES = 512 };
 /* For each byte of a CRC, what it becomes after a lane of zeros. */
 static uint32_t after_zeros[4][256];
 
+/* Appends one zero bit. */
+static uint32_t times_x(uint32_t crc) { return crc >> 1 ^ (crc & 1 ? 0x82f63b78 : 0); }
+
+/* Runs before the runtime has checked the processor, so it must not use SSE 4.2. */
 __attribute__((constructor)) static void fill_table(void) {
+  uint32_t crc = 1u << 31;
+  for (int bit = 0; bit < 8 * LANE_BYTES; bit++) crc = times_x(crc);
+  uint32_t of_bit[32];
+  for (int bit = 31; bit >= 0; bit--, crc = times_x(crc)) of_bit[bit] = crc;
   for (int bit = 0; bit < 32; bit++) {
-    uint64_t crc = 1u << bit;
-    for (int at = 0; at < LANE_BYTES; at += 8) crc = _mm_crc32_u64(crc, 0);
     uint32_t *row = after_zeros[bit / 8], highest = 1u << bit % 8;
-    for (uint32_t lower = 0; lower < highest; lower++) row[highest | lower] = row[lower] ^ crc;
+    for (uint32_t lower = 0; lower < highest; lower++) row[highest | lower] = row[lower] ^ of_bit[bit];
   }
 }
 

@@ -5,7 +5,7 @@
 #define _GNU_SOURCE
 #include <sys/mman.h>
 
-/* The runtime cannot start a garbage collection during the call. */
+/* A garbage collection must wait for the call, so larger mappings are not populated. */
 enum { MAX_POPULATED_BYTES = 4 << 20, CHUNK_FLAGS = MAP_ANONYMOUS | MAP_FIXED };
 
 void *__real_mmap(void *address, size_t bytes, int access, int flags, int file, off_t offset);
