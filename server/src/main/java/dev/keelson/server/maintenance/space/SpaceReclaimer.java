@@ -37,7 +37,7 @@ public final class SpaceReclaimer implements AutoCloseable {
   /** An automatic rewrite copies at most this many bytes for each byte that it frees. */
   private static final int MAX_WRITE_AMPLIFICATION = 5;
 
-  /** It leaves half of the garbage that starts a rewrite, where that costs most to free. */
+  /** A rewrite may leave this share of garbage, in the files that cost most to rewrite. */
   private static final double MAX_REMAINING_SHARE = 0.5 / MAX_WRITE_AMPLIFICATION;
 
   /** The engine rewrites a large store in parts, and deletes the input of each. */

@@ -20,7 +20,7 @@ record StoreMark(long nanos, long revision, long storedBytes, long removedBytes)
 
   /** How much the store has grown or shrunk, as a share of its earlier size. */
   double changeSince(StoreMark earlier) {
-    return Math.abs(storedBytes - earlier.storedBytes) / Math.max(1.0, earlier.storedBytes);
+    return (double) Math.abs(storedBytes - earlier.storedBytes) / Math.max(1, earlier.storedBytes);
   }
 
   /** All bytes that were ever written. */

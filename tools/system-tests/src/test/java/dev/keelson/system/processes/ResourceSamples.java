@@ -46,7 +46,7 @@ final class ResourceSamples {
      * allowance is the size of the watch hub's recent changes, which come and go.
      */
     MEMORY_MIB(32),
-    /** The WAL varies in steps of 64 MiB, but a mean spans about 15 of its files. */
+    /** The WAL shrinks after each flush, but a mean spans many of them. */
     DISK_MIB(16),
     DESCRIPTORS(8),
     THREADS(3),
