@@ -3,13 +3,13 @@ package dev.keelson.etcd.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.etcd.Samples;
 import dev.keelson.etcd.bolt.BoltException;
 import dev.keelson.etcd.bolt.BoltWriter;
 import dev.keelson.etcd.bolt.BucketContent;
 import dev.keelson.etcd.bolt.ItemConsumer;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,14 +48,16 @@ class EtcdStoreTest {
 
   @Test
   void keyOfAChangeDoesNotRetainItsValue() throws IOException {
-    var keys = new ArrayList<ByteBuffer>();
+    var keys = new ArrayList<ByteString>();
     for (String name : SNAPSHOTS) {
       try (var store = EtcdStore.open(Samples.snapshot(name, folder))) {
-        store.changes(change -> keys.add(change.keyValue().getKey().asReadOnlyByteBuffer()));
+        store.changes(change -> keys.add(change.keyValue().getKey()));
       }
     }
 
-    assertThat(keys).isNotEmpty().allMatch(key -> key.capacity() == key.remaining());
+    // A view of a larger array has another class than a copy.
+    var copy = ByteString.copyFromUtf8("key");
+    assertThat(keys).isNotEmpty().allSatisfy(key -> assertThat(key).hasSameClassAs(copy));
   }
 
   private static void check(Path file, List<String> expected) throws IOException {

@@ -177,6 +177,7 @@ class Http2HandlerTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("safety")
   void everyPingIsAcknowledgedOnceAndInTime(long seed) {
     var random = new Random(seed);
     int unacknowledged = 0;
