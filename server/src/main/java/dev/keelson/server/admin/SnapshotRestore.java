@@ -240,6 +240,9 @@ public final class SnapshotRestore {
 
   /** What to append for a file without a digest. Empty if it may be a copied database. */
   private static String truncation(OpenFile file) throws IOException {
+    if (file.size() == 0) {
+      return ": the file is empty";
+    }
     try {
       EtcdStore.open(file).close();
       boolean isWhole = SnapshotDigest.isPresent(file.size() + SnapshotDigest.BYTES);

@@ -168,6 +168,7 @@ class SnapshotRestoreTest {
           whole(Files.write(file, Arrays.copyOf(bytes, length))),
           "snapshot missing hash but --skip-hash-check=false: the file is truncated");
     }
+    refused(whole(Files.write(file, new byte[0])), "=false: the file is empty");
     Files.write(file, Arrays.copyOf(bytes, bytes.length - 32));
     assertThatThrownBy(() -> restore(whole(file))).hasMessageEndingWith("=false");
   }
