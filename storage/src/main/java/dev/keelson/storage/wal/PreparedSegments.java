@@ -117,17 +117,16 @@ final class PreparedSegments implements SegmentSource, Round {
 
   @Override
   public long run() {
+    var segment = deleted.poll();
+    freeing = segment != null;
+    if (segment != null) {
+      free(segment); // first, because the next segment may need its disk space
+    }
     if (wanted) {
       prepare(directory.resolve("prepared-" + prepared++ + TEMPORARY_SUFFIX));
       wanted = false;
     }
-    var segment = deleted.poll();
-    freeing = segment != null;
-    if (segment == null) {
-      return WHEN_WOKEN;
-    }
-    free(segment);
-    return FREE_PAUSE_NANOS;
+    return freeing ? FREE_PAUSE_NANOS : WHEN_WOKEN;
   }
 
   @Override
