@@ -3,9 +3,8 @@ package dev.keelson.cli.distribution;
 import static dev.keelson.cli.distribution.TrainingCertificates.AUTHORITY;
 import static dev.keelson.cli.distribution.TrainingCertificates.MEMBER;
 
+import dev.keelson.machine.net.ReservedPort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,10 +41,18 @@ final class CommandCache {
     if (!AotCache.succeeds(AotCache.start(certificates, log(home)))) {
       return false;
     }
-    String endpoint = HOST + ":" + freePort();
-    String secure = HOST + ":" + freePort();
+    try (var plain = ReservedPort.any();
+        var secure = ReservedPort.any();
+        var peer = ReservedPort.any()) {
+      return train(scratch, cache, plain.endpoint(), secure.endpoint(), peer.url());
+    }
+  }
+
+  private boolean train(Path scratch, Path cache, String endpoint, String secure, String peerUrl)
+      throws IOException, InterruptedException {
+    Path keys = scratch.resolve("tls");
     Process member =
-        AotCache.start(member(scratch, endpoint, secure), scratch.resolve("member.log"));
+        AotCache.start(member(scratch, endpoint, secure, peerUrl), scratch.resolve("member.log"));
     try {
       var command = new ArrayList<>(AotCache.java(home, "command.jvm"));
       command.add("-XX:AOTCacheOutput=" + cache);
@@ -75,9 +82,9 @@ final class CommandCache {
   }
 
   /** It serves with TLS at a second port. */
-  private List<String> member(Path scratch, String endpoint, String secure) throws IOException {
+  private List<String> member(Path scratch, String endpoint, String secure, String peerUrl)
+      throws IOException {
     Path keys = scratch.resolve("tls");
-    String peerUrl = "http://" + HOST + ":" + freePort();
     var command = program("dev.keelson.cli.Main", "server");
     command.add("--stop-with-stdin"); // so that it ends with this process, even if that is killed
     command.add("--name=training");
@@ -91,11 +98,5 @@ final class CommandCache {
     command.add("--initial-advertise-peer-urls=" + peerUrl);
     command.add("--initial-cluster=training=" + peerUrl);
     return command;
-  }
-
-  private static int freePort() throws IOException {
-    try (var socket = new ServerSocket(0, 1, InetAddress.ofLiteral(HOST))) {
-      return socket.getLocalPort();
-    }
   }
 }

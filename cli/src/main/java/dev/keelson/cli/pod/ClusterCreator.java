@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.socket.SocketTransport;
+import dev.keelson.machine.net.ReservedPort;
 import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.Machine;
 import dev.keelson.server.StartException;
@@ -15,8 +16,6 @@ import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.support.age.Identities;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -61,8 +60,9 @@ record ClusterCreator(
       restore(source, replaced, identity);
     }
     Path key = Files.createTempFile("token", ".key");
-    try {
-      prepare(identity, key);
+    try (var client = ReservedPort.any();
+        var peer = ReservedPort.any()) {
+      prepare(identity, key, client.endpoint(), peer.endpoint());
     } catch (ConfigException | StartException | KeelsonException e) {
       throw new IOException("failed to prepare the new cluster: " + e.getMessage(), e);
     } finally {
@@ -131,19 +131,12 @@ record ClusterCreator(
         "--initial-cluster-token=" + flags.pods().newToken(settings.generation(), random));
   }
 
-  private void prepare(List<String> identity, Path key)
+  private void prepare(List<String> identity, Path key, String endpoint, String peerEndpoint)
       throws IOException, ConfigException, StartException {
     var own = flags.config();
     boolean peerTls = flags.pods().peerUrl(0).startsWith("https:");
     var args = new ArrayList<>(identity);
-    String endpoint;
-    try (var clientPort = freePort();
-        var peerPort = freePort()) {
-      endpoint = "127.0.0.1:" + clientPort.getLocalPort();
-      args.add(
-          "--listen-peer-urls=%s://127.0.0.1:%d"
-              .formatted(peerTls ? "https" : "http", peerPort.getLocalPort()));
-    }
+    args.add("--listen-peer-urls=" + (peerTls ? "https://" : "http://") + peerEndpoint);
     args.add("--listen-client-urls=http://" + endpoint);
     args.add("--advertise-client-urls=" + own.listeners().advertiseClientUrls().getFirst());
     args.add("--peer-auto-tls=" + peerTls);
@@ -190,9 +183,5 @@ record ClusterCreator(
     } catch (GeneralSecurityException e) {
       throw new IOException("failed to sign a token: " + e.getMessage(), e);
     }
-  }
-
-  private static ServerSocket freePort() throws IOException {
-    return new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
   }
 }

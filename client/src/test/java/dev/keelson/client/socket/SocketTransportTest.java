@@ -22,6 +22,7 @@ import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.NotFoundException;
 import dev.keelson.client.ScriptedMember;
 import dev.keelson.client.UnavailableException;
+import dev.keelson.machine.net.ReservedPort;
 import io.grpc.ClientCall;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -159,16 +160,13 @@ class SocketTransportTest {
   }
 
   @Test
-  void whereNobodyListensNothingWasSent() throws IOException {
-    int port;
-    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
-    try (var client = client("127.0.0.1:" + port)) {
+  void whereNobodyListensNothingWasSent() {
+    try (var port = ReservedPort.any();
+        var client = client(port.endpoint())) {
       assertThatThrownBy(() -> client.kv().within(ofMillis(300)).put("a", "1"))
           .isInstanceOf(UnavailableException.class);
       assertThat(transport.unreachable().orElseThrow())
-          .startsWith("127.0.0.1:" + port)
+          .startsWith(port.endpoint())
           .contains("refused");
     }
   }

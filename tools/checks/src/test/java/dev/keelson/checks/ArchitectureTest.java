@@ -19,6 +19,8 @@ import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.File;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.time.Clock;
@@ -95,6 +97,7 @@ class ArchitectureTest {
             determinism(),
             files(),
             threads(),
+            ports(),
             directions(),
             serverLayers(),
             handlers(),
@@ -266,6 +269,15 @@ class ArchitectureTest {
             .accessTargetWhere(calls(File.class, "(renameTo|delete|create|mkdir).*"))
             .as("a member changes files through the disk alone")
             .because("there a rename is atomic and durable, and the simulator can break it"));
+  }
+
+  private static List<ArchRule> ports() {
+    return List.of(
+        noClasses()
+            .that(resideInAnyPackage(BASE + "cli..", BASE + "embedded.."))
+            .should()
+            .callConstructor(ServerSocket.class, int.class, int.class, InetAddress.class)
+            .because("another process can take a free port unless ReservedPort holds it"));
   }
 
   private static List<ArchRule> threads() {
