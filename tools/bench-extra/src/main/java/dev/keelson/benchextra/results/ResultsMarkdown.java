@@ -32,6 +32,7 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
               1,000 conditional writes per second. CPU time includes a compaction every 20 s.
               Kubernetes compacts every 300 s, which probably helps etcd more.
               [Recovery](internals/benchmarking.md#steady-state-and-recovery) is timed at 2 GiB.
+              `etcdctl` saves the snapshots of all three.
               """),
           new Section(
               Step.PRODUCTION,

@@ -52,7 +52,7 @@ final class Conditions {
   @Option(
       names = "--etcdctl",
       paramLabel = "COMMAND",
-      description = "The peer's command-line client (default: etcdctl).")
+      description = "The peer's client; in steady-state, that of all stores (default: etcdctl).")
   String etcdctl = "etcdctl";
 
   @Option(

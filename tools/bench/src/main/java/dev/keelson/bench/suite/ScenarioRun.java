@@ -100,9 +100,19 @@ final class ScenarioRun {
 
   /** Runs a command of the store's client against one member. */
   void client(Members on, int number, String... arguments) throws SuiteException {
+    runClient(client(), on, number, arguments);
+  }
+
+  /** Runs etcdctl against one member of any store, so that only the members differ. */
+  void etcdctl(Members on, int number, String... arguments) throws SuiteException {
+    runClient(conditions.etcdctl, on, number, arguments);
+  }
+
+  private void runClient(String program, Members on, int number, String... arguments)
+      throws SuiteException {
     var endpoint = Stream.of("--endpoints=" + on.layout().clientUrl(number));
     var flags = Stream.concat(endpoint, on.layout().clientFlags().stream());
-    workspace.run(client(), Stream.concat(Stream.of(arguments), flags).toList());
+    workspace.run(program, Stream.concat(Stream.of(arguments), flags).toList());
   }
 
   /** Runs a command of the store's equivalent of etcdutl. */

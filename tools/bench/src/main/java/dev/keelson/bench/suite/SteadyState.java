@@ -147,7 +147,7 @@ record SteadyState(ScenarioRun run, Members member, Pods pods) {
     requireAllObjects();
     awaitIdle();
     String saved = run.workspace().directory("snapshots").resolve("saved").toString();
-    run.time(prefix + "snapshot save", () -> run.client(member, 0, "snapshot", "save", saved));
+    run.time(prefix + "snapshot save", () -> run.etcdctl(member, 0, "snapshot", "save", saved));
     run.timeRestore(prefix + "restore to the first read", member, saved);
     requireAllObjects();
   }
