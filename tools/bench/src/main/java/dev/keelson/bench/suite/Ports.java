@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 /** Ports of loopback where nothing listens. */
 final class Ports {
   private static final int FIRST = 23_790;
+  private static final int FIRST_BASE = 1_100;
 
   /** From here on the kernel takes ports for connections. */
   private static final int END = 32_000;
@@ -27,6 +28,20 @@ final class Ports {
                 new SuiteException(
                     "cannot find %d consecutive free ports from %d to %d"
                         .formatted(count, start, END)));
+  }
+
+  /** A value for {@code keelson up --port-base} with which all three members stay below END. */
+  static int freeBase() throws SuiteException {
+    return IntStream.range(FIRST_BASE, END)
+        .takeWhile(base -> ofUp(base).allMatch(client -> client < END))
+        .filter(base -> ofUp(base).allMatch(client -> isFree(client) && isFree(client + 1)))
+        .findFirst()
+        .orElseThrow(() -> new SuiteException("cannot find free ports for keelson up"));
+  }
+
+  /** The client ports of {@code keelson up}. Each peer port is one higher. */
+  static IntStream ofUp(int base) {
+    return IntStream.of(base, base + 20_000, base + 30_000);
   }
 
   private static boolean isFree(int port) {

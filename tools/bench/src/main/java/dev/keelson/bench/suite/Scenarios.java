@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -176,7 +175,7 @@ final class Scenarios {
   /** {@code keelson up} starts its own members; this measures that command. */
   private void up() throws SuiteException {
     Path directory = run.workspace().directory("up");
-    int port = Ports.free(2);
+    int port = Ports.freeBase();
     var command = new ArrayList<>(Store.shell(run.client()));
     command.addAll(List.of("up", "--port-base=" + port, "--data-dir=" + directory.resolve("data")));
     Path log = directory.resolve("log");
@@ -190,8 +189,7 @@ final class Scenarios {
             if (!up.isAlive()) {
               throw new SuiteException("keelson up exited during startup: " + Members.end(log));
             }
-            return IntStream.of(0, 20_000, 30_000)
-                .allMatch(offset -> new Gateway(port + offset).serves());
+            return Ports.ofUp(port).allMatch(client -> new Gateway(client).serves());
           });
       run.report(Reading.millis("keelson up with " + cluster), (System.nanoTime() - began) / 1e6);
       var all = Stream.concat(Stream.of(up.toHandle()), up.descendants()).toList();
