@@ -16,6 +16,7 @@ import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.support.age.Identities;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -63,7 +64,7 @@ record ClusterCreator(
     try (var client = ReservedPort.any();
         var peer = ReservedPort.any()) {
       prepare(identity, key, client.endpoint(), peer.endpoint());
-    } catch (ConfigException | StartException | KeelsonException e) {
+    } catch (ConfigException | StartException | KeelsonException | UncheckedIOException e) {
       throw new IOException("failed to prepare the new cluster: " + e.getMessage(), e);
     } finally {
       Files.delete(key);

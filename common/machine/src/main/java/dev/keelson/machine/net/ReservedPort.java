@@ -31,7 +31,7 @@ public final class ReservedPort implements AutoCloseable {
   /**
    * This port; any free one for 0.
    *
-   * @throws UncheckedIOException if another program has it
+   * @throws UncheckedIOException if another program listens on it; a reservation is not detected
    */
   public static ReservedPort of(int wanted) {
     var socket = new Socket();
