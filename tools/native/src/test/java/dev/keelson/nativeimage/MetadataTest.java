@@ -9,6 +9,7 @@ import com.google.protobuf.DescriptorProtos;
 import com.google.protobuf.DescriptorProtos.FieldOptions;
 import com.oracle.svm.core.annotate.Substitute;
 import com.oracle.svm.core.annotate.TargetClass;
+import com.oracle.svm.core.annotate.TargetElement;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.FileSystems;
@@ -53,6 +54,24 @@ class MetadataTest {
           assertThat(target.getDeclaredMethod(method.getName(), method.getParameterTypes()))
               .returns(method.getReturnType(), Method::getReturnType);
         }
+      }
+    }
+  }
+
+  @Test
+  void jdkHasTheCipherInternalsThatAreUsed() throws ReflectiveOperationException {
+    for (Class<?> substitution : CipherSubstitutions.class.getDeclaredClasses()) {
+      if (!substitution.isAnnotationPresent(TargetClass.class)) {
+        continue;
+      }
+      Class<?> target = load(substitution.getAnnotation(TargetClass.class).className());
+      for (var field : substitution.getDeclaredFields()) {
+        var renamed = field.getAnnotation(TargetElement.class);
+        assertThat(target).hasDeclaredFields(renamed == null ? field.getName() : renamed.name());
+      }
+      for (Method method : substitution.getDeclaredMethods()) {
+        assertThat(target.getDeclaredMethod(method.getName(), method.getParameterTypes()))
+            .returns(method.getReturnType(), Method::getReturnType);
       }
     }
   }
