@@ -333,7 +333,7 @@
               <executable>${jdk.bin}java</executable>
               <arguments>
                 <argument>-cp</argument>
-                <argument>${project.build.outputDirectory}</argument>
+                <argument>${dist}/lib/*</argument>
                 <argument>dev.keelson.cli.distribution.FinishDistribution</argument>
                 <argument>${dist}</argument>
                 <argument>${aot.skip}</argument>
