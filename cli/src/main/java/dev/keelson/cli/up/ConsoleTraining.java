@@ -1,5 +1,6 @@
 package dev.keelson.cli.up;
 
+import dev.keelson.bench.suite.SuiteException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -10,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.random.RandomGenerator;
 
 /** The part of a training run that concerns this package: it acts as the console. */
 public final class ConsoleTraining {
@@ -18,11 +18,6 @@ public final class ConsoleTraining {
 
   private static final long SERVING_TIMEOUT_SECONDS = 300;
   private static final int ANSWER_TIMEOUT_MILLIS = 30_000;
-
-  // Below the ports that the kernel uses for outgoing connections: one of these could take the port
-  // of a member that is down.
-  private static final int LOWEST_BASE = 1_100;
-  private static final int HIGHEST_BASE = 2_760;
 
   private final ClusterDirectory directory;
   private final StatusProbe probe = new StatusProbe(ANSWER_TIMEOUT_MILLIS, Optional.empty());
@@ -44,14 +39,11 @@ public final class ConsoleTraining {
 
   /** Finds a base whose ports are free at the moment. */
   public static int freeBase() throws IOException {
-    var random = RandomGenerator.getDefault();
-    for (int attempt = 0; attempt < 100; attempt++) {
-      int base = random.nextInt(LOWEST_BASE, HIGHEST_BASE);
-      if (Ports.busy(new ClusterPlan(MEMBERS, base, "", false)).isEmpty()) {
-        return base;
-      }
+    try {
+      return dev.keelson.bench.suite.Ports.freeBase();
+    } catch (SuiteException e) {
+      throw new IOException(e);
     }
-    throw new IOException("no free ports");
   }
 
   /** Where clients reach the members. */

@@ -22,7 +22,7 @@ final class Ports {
     }
   }
 
-  static List<Integer> busy(ClusterPlan plan) {
+  private static List<Integer> busy(ClusterPlan plan) {
     return plan.members().stream()
         .flatMap(member -> Stream.of(member.clientPort(), member.peerPort()))
         .filter(port -> !isFree(port))

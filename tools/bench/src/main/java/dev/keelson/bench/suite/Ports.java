@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /** Ports of loopback where nothing listens. */
-final class Ports {
+public final class Ports {
   private static final int FIRST = 23_790;
   private static final int FIRST_BASE = 1_100;
+  private static final int LAST_OFFSET = 30_000;
 
   /** From here on the kernel takes ports for connections. */
   private static final int END = 32_000;
@@ -30,10 +32,13 @@ final class Ports {
                         .formatted(count, start, END)));
   }
 
-  /** A value for {@code keelson up --port-base} with which all three members stay below END. */
-  static int freeBase() throws SuiteException {
-    return IntStream.range(FIRST_BASE, END)
-        .takeWhile(base -> ofUp(base).allMatch(client -> client < END))
+  /**
+   * A value for {@code keelson up --port-base} with which all three members stay below END. It is
+   * random, because other programs may look for one at the same time.
+   */
+  public static int freeBase() throws SuiteException {
+    return RandomGenerator.getDefault()
+        .ints(100, FIRST_BASE, END - LAST_OFFSET)
         .filter(base -> ofUp(base).allMatch(client -> isFree(client) && isFree(client + 1)))
         .findFirst()
         .orElseThrow(() -> new SuiteException("cannot find free ports for keelson up"));
@@ -41,7 +46,7 @@ final class Ports {
 
   /** The client ports of {@code keelson up}. Each peer port is one higher. */
   static IntStream ofUp(int base) {
-    return IntStream.of(base, base + 20_000, base + 30_000);
+    return IntStream.of(base, base + 20_000, base + LAST_OFFSET);
   }
 
   private static boolean isFree(int port) {
