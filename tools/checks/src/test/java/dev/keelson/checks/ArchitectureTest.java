@@ -276,6 +276,10 @@ class ArchitectureTest {
         noClasses()
             .that(resideInAnyPackage(BASE + "cli..", BASE + "embedded.."))
             .should()
+            .callConstructor(ServerSocket.class, int.class)
+            .orShould()
+            .callConstructor(ServerSocket.class, int.class, int.class)
+            .orShould()
             .callConstructor(ServerSocket.class, int.class, int.class, InetAddress.class)
             .because("another process can take a free port unless ReservedPort holds it"));
   }
