@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -21,29 +22,31 @@ record Ports(List<ReservedPort> clients, List<ReservedPort> peers) implements Au
 
   static Ports of(int members, Optional<Path> directory) {
     Optional<Path> file = directory.map(data -> data.resolve(FILE));
-    List<Integer> known =
-        file.filter(Files::exists)
-            .map(Ports::read)
-            .orElseGet(() -> IntStream.range(0, 2 * members).mapToObj(unused -> 0).toList());
+    if (file.isEmpty()) {
+      return reserve(members, unused -> ReservedPort.any());
+    }
+    if (!Files.exists(file.get())) {
+      var ports = reserve(members, unused -> ReservedPort.stable());
+      write(file.get(), ports);
+      return ports;
+    }
+    List<Integer> known = read(file.get());
     if (known.size() != 2 * members) {
       throw new IllegalArgumentException(
           "%s contains the data of %d members, but %d were requested"
               .formatted(directory.orElseThrow(), known.size() / 2, members));
     }
-    var ports = reserve(known);
-    file.ifPresent(path -> write(path, ports));
-    return ports;
+    return reserve(members, index -> ReservedPort.of(known.get(index)));
   }
 
-  private static Ports reserve(List<Integer> numbers) {
+  private static Ports reserve(int members, IntFunction<ReservedPort> port) {
     var reserved = new ArrayList<ReservedPort>();
     try {
-      numbers.forEach(number -> reserved.add(ReservedPort.of(number)));
+      IntStream.range(0, 2 * members).mapToObj(port).forEach(reserved::add);
     } catch (UncheckedIOException e) {
       reserved.forEach(ReservedPort::close);
       throw new EmbeddedException(String.valueOf(e.getMessage()), e);
     }
-    int members = numbers.size() / 2;
     return new Ports(
         List.copyOf(reserved.subList(0, members)),
         List.copyOf(reserved.subList(members, 2 * members)));

@@ -222,6 +222,16 @@ class EmbeddedClusterTest {
     }
   }
 
+  /** While the cluster is closed, the kernel could give an ephemeral port to another program. */
+  @Test
+  void aClusterOnDiskUsesNoEphemeralPort(@TempDir Path directory) {
+    try (var cluster = EmbeddedCluster.builder().onDisk(directory).start()) {
+      assertThat(cluster.endpoints())
+          .map(endpoint -> Integer.valueOf(endpoint.substring(endpoint.lastIndexOf(':') + 1)))
+          .allSatisfy(port -> assertThat(port).isLessThan(32_768));
+    }
+  }
+
   @Test
   void aDirectoryOfAnotherSizeIsRefused(@TempDir Path directory) {
     EmbeddedCluster.builder().onDisk(directory).start().close();

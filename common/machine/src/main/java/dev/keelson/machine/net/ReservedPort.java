@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.security.SecureRandom;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -15,6 +16,10 @@ import java.util.Optional;
  * that was free a moment ago.
  */
 public final class ReservedPort implements AutoCloseable {
+  private static final int FIRST_STABLE = 12_000;
+  private static final int END_STABLE = 20_000;
+  private static final int ATTEMPTS = 100;
+
   private final int port;
   private final Optional<Socket> placeholder;
 
@@ -25,20 +30,46 @@ public final class ReservedPort implements AutoCloseable {
 
   /** A free port. */
   public static ReservedPort any() {
-    return of(0);
+    return reserve(0, true);
   }
 
   /**
-   * This port; any free one for 0.
+   * A free port that a later run can reserve again with {@link #of}. It is below the ephemeral
+   * range, from which {@link #any} and outgoing connections could take it in the meantime.
+   */
+  public static ReservedPort stable() {
+    return firstFree(new SecureRandom().ints(ATTEMPTS, FIRST_STABLE, END_STABLE).toArray());
+  }
+
+  static ReservedPort firstFree(int... candidates) {
+    for (int i = 0; ; i++) {
+      try {
+        return reserve(candidates[i], false);
+      } catch (UncheckedIOException e) {
+        if (i == candidates.length - 1) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * The port of an earlier run, even if its connections still linger.
    *
-   * @throws UncheckedIOException if another program listens on it; a reservation is not detected
+   * @throws UncheckedIOException if another program listens on it
    */
   public static ReservedPort of(int wanted) {
+    return reserve(wanted, true);
+  }
+
+  /** Without {@code reuse}, another reservation or a lingering connection is a conflict too. */
+  private static ReservedPort reserve(int wanted, boolean reuse) {
     var socket = new Socket();
     try {
-      socket.setReuseAddress(true);
+      socket.setReuseAddress(reuse);
       socket.bind(
           new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), wanted));
+      socket.setReuseAddress(true); // lets the member listen
       int port = socket.getLocalPort();
       if (staysBesideAListener()) {
         return new ReservedPort(port, Optional.of(socket));

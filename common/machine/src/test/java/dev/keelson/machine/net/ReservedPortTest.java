@@ -56,6 +56,16 @@ class ReservedPortTest {
   }
 
   @Test
+  void stablePortSkipsAnotherReservationAndLetsItsMemberListen() throws IOException {
+    try (var taken = ReservedPort.stable();
+        var port = ReservedPort.firstFree(taken.number(), 0);
+        var member = new ServerSocket()) {
+      assertThat(port.number()).isNotEqualTo(taken.number());
+      member.bind(addressOf(taken));
+    }
+  }
+
+  @Test
   void onePortThatIsTakenIsNamed() throws IOException {
     try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertThatThrownBy(() -> ReservedPort.of(taken.getLocalPort()))
