@@ -9,8 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -23,10 +22,10 @@ record Ports(List<ReservedPort> clients, List<ReservedPort> peers) implements Au
   static Ports of(int members, Optional<Path> directory) {
     Optional<Path> file = directory.map(data -> data.resolve(FILE));
     if (file.isEmpty()) {
-      return reserve(members, unused -> ReservedPort.any());
+      return reserve(members, ReservedPort::any);
     }
     if (!Files.exists(file.get())) {
-      var ports = reserve(members, unused -> ReservedPort.stable());
+      var ports = reserve(members, ReservedPort.stable());
       write(file.get(), ports);
       return ports;
     }
@@ -36,13 +35,16 @@ record Ports(List<ReservedPort> clients, List<ReservedPort> peers) implements Au
           "%s contains the data of %d members, but %d were requested"
               .formatted(directory.orElseThrow(), known.size() / 2, members));
     }
-    return reserve(members, index -> ReservedPort.of(known.get(index)));
+    var numbers = known.iterator();
+    return reserve(members, () -> ReservedPort.of(numbers.next()));
   }
 
-  private static Ports reserve(int members, IntFunction<ReservedPort> port) {
+  private static Ports reserve(int members, Supplier<ReservedPort> port) {
     var reserved = new ArrayList<ReservedPort>();
     try {
-      IntStream.range(0, 2 * members).mapToObj(port).forEach(reserved::add);
+      while (reserved.size() < 2 * members) {
+        reserved.add(port.get());
+      }
     } catch (UncheckedIOException e) {
       reserved.forEach(ReservedPort::close);
       throw new EmbeddedException(String.valueOf(e.getMessage()), e);

@@ -2,12 +2,15 @@ package dev.keelson.machine.net;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.security.SecureRandom;
+import java.util.Iterator;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A port of loopback that stays reserved while its member is down. On Linux a socket that is bound
@@ -16,9 +19,9 @@ import java.util.Optional;
  * that was free a moment ago.
  */
 public final class ReservedPort implements AutoCloseable {
-  private static final int FIRST_STABLE = 12_000;
+  private static final int FIRST_STABLE = 13_000; // above the ports in the manual's examples
   private static final int END_STABLE = 20_000;
-  private static final int ATTEMPTS = 100;
+  private static final int CANDIDATES = 500;
 
   private final int port;
   private final Optional<Socket> placeholder;
@@ -34,29 +37,32 @@ public final class ReservedPort implements AutoCloseable {
   }
 
   /**
-   * A free port that a later run can reserve again with {@link #of}. It is below the ephemeral
-   * range, from which {@link #any} and outgoing connections could take it in the meantime.
+   * Supplies distinct free ports that a later run can reserve again with {@link #of}. They are
+   * below the ephemeral range, from which {@link #any} and outgoing connections could take them.
    */
-  public static ReservedPort stable() {
-    return firstFree(new SecureRandom().ints(ATTEMPTS, FIRST_STABLE, END_STABLE).toArray());
+  public static Supplier<ReservedPort> stable() {
+    var candidates =
+        new SecureRandom().ints(CANDIDATES, FIRST_STABLE, END_STABLE).distinct().iterator();
+    return () -> nextFree(candidates);
   }
 
-  static ReservedPort firstFree(int... candidates) {
-    for (int i = 0; ; i++) {
+  static ReservedPort nextFree(Iterator<Integer> candidates) {
+    while (candidates.hasNext()) {
       try {
-        return reserve(candidates[i], false);
+        return reserve(candidates.next(), false);
       } catch (UncheckedIOException e) {
-        if (i == candidates.length - 1) {
+        if (!candidates.hasNext()) {
           throw e;
         }
       }
     }
+    throw new UncheckedIOException(new BindException("found no free loopback port"));
   }
 
   /**
    * The port of an earlier run, even if its connections still linger.
    *
-   * @throws UncheckedIOException if another program listens on it
+   * @throws UncheckedIOException if another program listens on it; a reservation is not detected
    */
   public static ReservedPort of(int wanted) {
     return reserve(wanted, true);

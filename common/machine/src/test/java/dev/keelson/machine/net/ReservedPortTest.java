@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -20,6 +21,11 @@ import org.junit.jupiter.api.condition.OS;
 class ReservedPortTest {
   private static InetSocketAddress addressOf(ReservedPort port) {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port.number());
+  }
+
+  private static int released(ReservedPort port) {
+    port.close();
+    return port.number();
   }
 
   @Test
@@ -57,12 +63,20 @@ class ReservedPortTest {
 
   @Test
   void stablePortSkipsAnotherReservationAndLetsItsMemberListen() throws IOException {
-    try (var taken = ReservedPort.stable();
-        var port = ReservedPort.firstFree(taken.number(), 0);
+    try (var taken = ReservedPort.stable().get();
+        var port = ReservedPort.nextFree(List.of(taken.number(), 0).iterator());
         var member = new ServerSocket()) {
       assertThat(port.number()).isNotEqualTo(taken.number());
       member.bind(addressOf(taken));
     }
+  }
+
+  /** Outside Linux, no socket holds the ports that a cluster has already got. */
+  @Test
+  void stablePortsAreDistinctEvenIfNotHeld() {
+    var ports = Stream.generate(ReservedPort.stable()).limit(350).map(ReservedPortTest::released);
+
+    assertThat(ports).doesNotHaveDuplicates();
   }
 
   @Test
