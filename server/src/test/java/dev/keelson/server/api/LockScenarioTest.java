@@ -8,7 +8,9 @@ import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
 import dev.keelson.api.etcdserverpb.LeaseRevokeRequest;
 import dev.keelson.api.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.api.v3electionpb.CampaignRequest;
 import dev.keelson.api.v3electionpb.CampaignResponse;
@@ -163,6 +165,27 @@ class LockScenarioTest {
     assertThat(find("name/1").getFirst().getValue()).isEqualTo(ByteString.EMPTY);
     assertThat(lock("neg", -9).getKey()).isEqualTo(bytes("neg/-9"));
     assertThat(lock("", 2).getKey()).isEqualTo(bytes("/2"));
+  }
+
+  /** Of the calls that have read the same key, only one can take it over. */
+  @Test
+  @Tag("K10")
+  void manyCallsWithOneLeaseNeedFewRaftEntriesEach() {
+    int calls = 200;
+    lock("name", 1);
+    var locks = LockGrpc.newFutureStub(client.channel());
+
+    for (int i = 0; i < calls; i++) {
+      var _ = locks.lock(lockRequest("name", 2));
+    }
+
+    await()
+        .atMost(PATIENCE.multipliedBy(3))
+        .until(() -> find("name/2").stream().anyMatch(key -> key.getVersion() == calls));
+    var status =
+        MaintenanceGrpc.newBlockingStub(client.channel())
+            .status(StatusRequest.getDefaultInstance());
+    assertThat(status.getRaftIndex()).isLessThan(calls * 60);
   }
 
   @Test

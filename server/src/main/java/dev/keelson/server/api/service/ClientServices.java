@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -127,7 +128,14 @@ public final class ClientServices implements AutoCloseable {
     var leases = new LeaseService(proposals, reads, access, space, member.leases(), headers);
     var standby = proposals.forStandby();
     var standbyLeases = new LeaseService(standby, reads, access, space, member.leases(), headers);
-    var queues = new Queues(kv, new SessionLeases(leases), member.leases().watch(), reads, headers);
+    var queues =
+        new Queues(
+            kv,
+            new SessionLeases(leases),
+            member.leases().watch(),
+            reads,
+            headers,
+            new AtomicInteger());
     var logins = new Logins(replica, auth, headers, new LoginLog(member.clock()));
     int fragmentBytes = limits.maxRequestBytes() + FRAGMENT_BYTES;
     return Stream.of(

@@ -28,6 +28,10 @@ import java.util.function.Consumer;
  */
 final class QueueWaiter {
   private static final long CONFIRM_RETRY_MILLIS = 100;
+  private static final int MAX_BACKOFF_MILLIS = 4_096;
+
+  /** About 0.618 of the longest backoff, which spreads consecutive delays evenly. */
+  private static final int SPREAD = 2_531;
 
   private final Queues queues;
   private final KvService kv;
@@ -44,6 +48,7 @@ final class QueueWaiter {
   private Optional<KeyWatch.Registration> following = Optional.empty();
   private boolean provisional = true;
   private long followedKeyBytes;
+  private int backoffMillis = 1;
 
   QueueWaiter(
       Queues queues,
@@ -97,9 +102,23 @@ final class QueueWaiter {
           if (taken.getSucceeded()) {
             wrote(taken.getHeader().getRevision(), isFirst);
           } else {
-            join(); // another call has withdrawn or written the key
+            joinAgain();
           }
         });
+  }
+
+  /**
+   * Another call has withdrawn or written the key. Without a backoff, each of N calls with one
+   * lease would need up to N attempts, because only one of them succeeds at a time.
+   */
+  private void joinAgain() {
+    long millis = Math.floorMod(queues.jitter().addAndGet(SPREAD), backoffMillis);
+    backoffMillis = Math.min(4 * backoffMillis, MAX_BACKOFF_MILLIS);
+    if (millis == 0) {
+      join();
+    } else {
+      call.resumeAfter(millis, this::join);
+    }
   }
 
   private void wrote(long modRevision, boolean isFirst) {

@@ -6,15 +6,22 @@ import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.CallContext;
 import dev.keelson.server.api.call.LinearizableReads;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** The queues in which the calls of the Lock and Election services wait. */
+/**
+ * The queues in which the calls of the Lock and Election services wait.
+ *
+ * @param jitter gives calls different backoffs, without random numbers that a simulation would have
+ *     to control
+ */
 record Queues(
     KvService kv,
     SessionLeases sessions,
     KeyWatch watch,
     LinearizableReads reads,
-    ResponseHeaders headers) {
+    ResponseHeaders headers,
+    AtomicInteger jitter) {
 
   /**
    * A call that wants to be the first in a queue.

@@ -43,6 +43,7 @@ class ClientMemoryEstimateTest {
   private static final AtomicInteger USED_LEASES = new AtomicInteger();
   private static final long CAMPAIGN_LEASE = 1_000_000;
   private static final int LOCKS = 50;
+  private static final int ELECTIONS = 50;
   private static final int CONNECTIONS = 400;
   private static final int STREAMS = 1_000;
   private static final byte[] PREFACE = preface(1 << 30);
@@ -66,7 +67,7 @@ class ClientMemoryEstimateTest {
       try (var clients = new MisbehavingClients(ClientMemoryTest.address(member));
           var store = Store.connect(member.endpoint())) {
         holdLocks(store);
-        electLargeLeader(store);
+        electLargeLeaders(store);
         for (var idle : waves()) {
           // The first wave loads classes and fills pools.
           var before = send(member, store, clients, idle);
@@ -83,7 +84,6 @@ class ClientMemoryEstimateTest {
 
   private static List<IdleWave> waves() {
     var election = LeaderRequest.newBuilder().setName(key("election"));
-    var campaign = CampaignRequest.newBuilder().setName(key("large")).setLease(CAMPAIGN_LEASE);
     byte[] renewal = encoded(LeaseKeepAliveRequest.newBuilder().setID(1));
     return List.of(
         streams("unfinished put", 0, id -> call(id, "/etcdserverpb.KV/Put")),
@@ -99,7 +99,7 @@ class ClientMemoryEstimateTest {
             0,
             id -> join(call(id, "/etcdserverpb.Lease/LeaseKeepAlive"), data(id, renewal, false))),
         calls("/v3electionpb.Election/Observe", () -> election),
-        calls("/v3electionpb.Election/Campaign", () -> campaign),
+        calls("/v3electionpb.Election/Campaign", ClientMemoryEstimateTest::nextCampaign),
         calls(LOCK, ClientMemoryEstimateTest::nextLockRequest),
         streams(
             "JSON watch over HTTP/2",
@@ -130,10 +130,18 @@ class ClientMemoryEstimateTest {
   }
 
   /** Campaigns with the same lease all read the leader's value, and watch its key. */
-  private static void electLargeLeader(Store store) {
-    var large = key("large/" + "x".repeat(4_000));
-    store.put(PutRequest.newBuilder().setKey(large).setValue(large));
+  private static void electLargeLeaders(Store store) {
+    for (int i = 0; i < ELECTIONS; i++) {
+      var large = key("large" + i + "/" + "x".repeat(4_000));
+      store.put(PutRequest.newBuilder().setKey(large).setValue(large));
+    }
     store.grantLease(CAMPAIGN_LEASE, 3_600);
+  }
+
+  /** The campaigns of one election share a key, which they can only take over in turn. */
+  private static CampaignRequest.Builder nextCampaign() {
+    var name = key("large" + KEYS.incrementAndGet() % ELECTIONS);
+    return CampaignRequest.newBuilder().setName(name).setLease(CAMPAIGN_LEASE);
   }
 
   private static LockRequest.Builder nextLockRequest() {
