@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
@@ -187,13 +188,21 @@ class DamagedDataTest {
         1,
         cluster -> {
           MemberProcess member = cluster.member(0);
-          for (int i = 0; i < 200; i++) {
+          Path store = member.spec().dataDir().resolve("member/state");
+          Path olderStore = cluster.scratch().resolve("older-store");
+          member.stop();
+          copyTree(store, olderStore);
+          cluster.startAll();
+          for (int i = 0; i < 20; i++) {
             put(member, "k" + i, "value " + i);
           }
           member.kill();
+          // A periodic flush may have stored the record, and the member would then drop it.
+          deleteTree(store);
+          copyTree(olderStore, store);
           Path segment = lastSegment(member);
           // A flipped bit in the header of a record would be corrected.
-          int middle = new String(readBytes(segment), ISO_8859_1).indexOf("value 100");
+          int middle = new String(readBytes(segment), ISO_8859_1).indexOf("value 10");
           int before = readInt(segment, middle);
           writeInt(segment, middle, before ^ 0x0010_0000);
 
@@ -202,7 +211,7 @@ class DamagedDataTest {
           assertThat(readInt(segment, middle)).isEqualTo(before ^ 0x0010_0000);
           writeInt(segment, middle, before);
           cluster.startAll();
-          assertThat(get(member, "k199")).isEqualTo("value 199");
+          assertThat(get(member, "k19")).isEqualTo("value 19");
         });
   }
 
@@ -334,6 +343,16 @@ class DamagedDataTest {
   private static void cutInHalf(Path file) {
     try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.truncate(channel.size() / 2);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void copyTree(Path from, Path to) {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
