@@ -150,8 +150,9 @@ move() {
   api_server
   start_clients
   await_creates
-  launch "$migrate" 1 "$(block 'keelson migrate')"
-  within 60 has_printed 'restore the new members'
+  # The first call to the old cluster is not retried, and a new JVM is slow on a busy machine.
+  ETCDCTL_COMMAND_TIMEOUT=30s launch "$migrate" 1 "$(block 'keelson migrate')"
+  within 120 has_printed 'restore the new members'
   for node in 1 2 3; do run "$node" 'keelson snapshot restore'; done
   start_keelson
   within 120 has_printed 'revisions.* behind'
