@@ -18,7 +18,7 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
   private static final double MAX_OTHER_LOAD = 0.1;
   private static final String NOT_MEASURED = "Not yet measured in three rounds.\n";
   private static final String MARKS =
-      "**✓** means that Keelson is better than etcd by more than 10%, and ✗ that it is worse.";
+      "**✓** means that Keelson is better than etcd by a factor above 1.1, and ✗ that it is worse.";
 
   record Section(Step step, String heading, String method) {}
 
@@ -30,7 +30,7 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
               """
               One member with mutual TLS stores 150,000 objects of 10 KiB, and receives
               1,000 conditional writes per second. CPU time includes a compaction every 20 s.
-              Kubernetes compacts every 300 s, which probably helps etcd more.
+              Kubernetes compacts only every 300 s, so this load probably favors Keelson.
               [Recovery](internals/benchmarking.md#steady-state-and-recovery) is timed at 2 GiB.
               `etcdctl` saves the snapshots of all three.
               """),
