@@ -38,6 +38,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -170,22 +171,25 @@ class LockScenarioTest {
   /** Of the calls that have read the same key, only one can take it over. */
   @Test
   @Tag("K10")
-  void manyCallsWithOneLeaseNeedFewRaftEntriesEach() {
+  void manyCallsWithOneLeaseNeedFewRaftEntriesEach() throws Exception {
     int calls = 200;
     lock("name", 1);
     var locks = LockGrpc.newFutureStub(client.channel());
 
-    for (int i = 0; i < calls; i++) {
-      var _ = locks.lock(lockRequest("name", 2));
-    }
+    var waiting = Stream.generate(() -> locks.lock(lockRequest("name", 2))).limit(calls).toList();
 
     await()
         .atMost(PATIENCE.multipliedBy(3))
+        .failFast(() -> assertThat(waiting).noneMatch(Future::isDone))
         .until(() -> find("name/2").stream().anyMatch(key -> key.getVersion() == calls));
     var status =
         MaintenanceGrpc.newBlockingStub(client.channel())
             .status(StatusRequest.getDefaultInstance());
-    assertThat(status.getRaftIndex()).isLessThan(calls * 60);
+    assertThat(status.getRaftIndex()).isLessThan(calls * 60L);
+    long unlocked = unlock("name/1");
+    for (var call : waiting) {
+      assertHeld(call, "name/2", unlocked);
+    }
   }
 
   @Test
