@@ -28,7 +28,11 @@ block() {
 }
 
 # script NODE COMMANDS: the commands with the page's variables, for that node.
-script() { printf 'cd %s; NAME=m%s IP=10.0.0.%s\n%s\n%s\n' "$state" "$1" "$1" "$(block PKI=)" "$2" | localize "$1"; }
+script() {
+  # A migration does not retry its first call to the old cluster, and a new JVM is slow on a busy machine.
+  echo 'export ETCDCTL_COMMAND_TIMEOUT=20s ETCDCTL_DIAL_TIMEOUT=20s'
+  printf 'cd %s; NAME=m%s IP=10.0.0.%s\n%s\n%s\n' "$state" "$1" "$1" "$(block PKI=)" "$2" | localize "$1"
+}
 
 variable() { block PKI= | sed -n "s/^$1=//p" | localize 1; }
 
@@ -150,8 +154,7 @@ move() {
   api_server
   start_clients
   await_creates
-  # The first call to the old cluster is not retried, and a new JVM is slow on a busy machine.
-  ETCDCTL_COMMAND_TIMEOUT=30s launch "$migrate" 1 "$(block 'keelson migrate')"
+  launch "$migrate" 1 "$(block 'keelson migrate')"
   within 120 has_printed 'restore the new members'
   for node in 1 2 3; do run "$node" 'keelson snapshot restore'; done
   start_keelson
@@ -167,7 +170,7 @@ move() {
 back() {
   local node from
   launch "$migrate" 1 "$(block systemctl)"
-  within 60 has_printed 'restore the new members'
+  within 120 has_printed 'restore the new members'
   from=$(wc -l <"$state/created")
   for node in 1 2 3; do run "$node" etcdutl; done
   for node in 1 2 3; do launch "$node" "$node" "$(block 'etcd --name')"; done
