@@ -18,6 +18,7 @@ final class Health implements AutoCloseable {
   private final AtomicLong disturbed = new AtomicLong(System.nanoTime());
   private final List<String> faults = new CopyOnWriteArrayList<>();
   private final AtomicLong lostLeases = new AtomicLong();
+  private volatile boolean troubled;
   private volatile boolean closed;
 
   Health() {
@@ -36,8 +37,15 @@ final class Health implements AutoCloseable {
     }
   }
 
-  /** Notes a fault of the cluster or a pause of the JVM. */
-  void disturb() {
+  /** Runs code that injects faults, and may take longer than a lease lives. */
+  void during(Runnable trouble) {
+    troubled = true;
+    trouble.run();
+    disturb();
+    troubled = false;
+  }
+
+  private void disturb() {
     disturbed.set(System.nanoTime());
   }
 
@@ -56,7 +64,7 @@ final class Health implements AutoCloseable {
 
   private void lost(KeptLease lease, KeptLease.End how) {
     lostLeases.incrementAndGet();
-    long healthy = System.nanoTime() - disturbed.get();
+    long healthy = troubled ? 0 : System.nanoTime() - disturbed.get();
     if (healthy > lease.ttl().toNanos()) {
       fault(
           "lease %x of %s was lost (%s) after %s of health"

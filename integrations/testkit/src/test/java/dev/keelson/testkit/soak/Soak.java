@@ -121,9 +121,7 @@ final class Soak implements AutoCloseable {
     leases.forEach(Session::lease);
     var crew = new Crew(loads, health);
     try {
-      health.disturb();
-      trouble.make(TROUBLE);
-      health.disturb();
+      health.during(() -> trouble.make(TROUBLE));
       LockSupport.parkNanos(CALM.toNanos());
       crew.awaitProgress();
     } finally {
