@@ -188,12 +188,12 @@ member() {
 # As kubeadm calls it: as the client of its health checks.
 ctl() { client etcdctl "$@"; }
 
-# client PROGRAM ARGUMENT...
+# client PROGRAM ARGUMENT...: on a busy machine, the TLS handshake of a new JVM exceeds the default timeouts.
 client() {
   local pki=$state/m1/pki/etcd program=$1
   shift
   "$program" --endpoints="$endpoints" --cacert="$pki/ca.crt" --cert="$pki/healthcheck-client.crt" \
-    --key="$pki/healthcheck-client.key" --command-timeout=10s "$@"
+    --key="$pki/healthcheck-client.key" --dial-timeout=1m --command-timeout=1m "$@"
 }
 
 ask() { curl -sS --noproxy '*' --max-time 5 "http://127.0.0.1:$(metrics_port "$1")/$2"; }
@@ -427,8 +427,8 @@ compact() {
 # undo_shop REVISION: after a compaction, so that only the backups have the objects.
 undo_shop() {
   within 30 compact
-  client "$keelson" undo '/registry/**/shop/' /registry/namespaces/shop --to="$1" --yes \
-    --dial-timeout=1m >"$state/undo.log" 2>&1 || fail 'keelson undo failed'
+  client "$keelson" undo '/registry/**/shop/' /registry/namespaces/shop --to="$1" --yes >"$state/undo.log" 2>&1 ||
+    fail 'keelson undo failed'
   grep -q 'Reading the backups' "$state/undo.log" || fail 'keelson undo did not read the backups'
   within 60 shop_is_back
   [ "$(grep -c /registry/pods/shop/ "$state/undo.log")" -ge 2 ] || fail 'keelson undo did not restore the pods'
@@ -519,7 +519,7 @@ end() {
 
 # within SECONDS COMMAND...: waits for a command to succeed.
 within() {
-  local seconds=$1 waited
+  local seconds=$1 began=$SECONDS waited
   shift
   for ((waited = 0; waited < 2 * seconds; waited++)); do
     if "$@" >"$state/tried" 2>&1; then
@@ -527,7 +527,7 @@ within() {
     fi
     sleep 0.5
   done
-  fail "timed out after $seconds s: $*: $(tail -n 1 "$state/tried")"
+  fail "timed out after $((SECONDS - began)) s: $*: $(tail -n 1 "$state/tried")"
 }
 
 stop() {
