@@ -31,10 +31,16 @@ public record Run(int exitCode, String said) {
 
   public static Run of(Invocation call, String input) {
     return Keelson.nativeProgram()
-        // Linux limits one argument to 128 KiB.
-        .filter(_ -> call.words().stream().allMatch(word -> word.length() < 100_000))
+        .filter(_ -> call.words().stream().allMatch(Run::canBeAnArgument))
         .map(program -> ofProcess(program, call, input))
         .orElseGet(() -> inThisJvm(call, input));
+  }
+
+  /** Linux limits an argument to 128 KiB without zero bytes, and Java passes only valid text. */
+  private static boolean canBeAnArgument(String word) {
+    return word.length() < 100_000
+        && word.indexOf(0) < 0
+        && StandardCharsets.UTF_8.newEncoder().canEncode(word);
   }
 
   private static Run ofProcess(Path program, Invocation call, String input) {
