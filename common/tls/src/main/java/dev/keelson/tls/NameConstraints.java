@@ -108,7 +108,12 @@ final class NameConstraints {
         (long) count * names.count() <= MAX_COMPARISONS,
         "checking the names needs more than " + MAX_COMPARISONS + " comparisons");
     for (byte[] address : names.addresses()) {
-      if (!allows(permitted.networks, excluded.networks, (net, ban) -> contains(net, address))) {
+      // An IPv4-mapped address matches the IPv4 host, so an IPv4 exclusion must apply to it.
+      byte[] host = CertifiedHosts.unmapped(address);
+      if (!allows(
+          permitted.networks,
+          excluded.networks,
+          (net, ban) -> contains(net, address) || (ban && contains(net, host)))) {
         throw notAllowed(CertifiedHosts.text(address));
       }
     }

@@ -134,6 +134,26 @@ class GoRulesTest {
     assertRejected(direct(leaf), "'bookstore.test' is not allowed");
   }
 
+  /** As in etcd 3.7 and earlier releases of Keelson. Go 1.27 rejects such a certificate. */
+  @Test
+  void ipv4MappedAddressCountsAsTheIpv4Address() throws Exception {
+    leaf.with(Draft.NAMES, false, Draft.names("IP:::ffff:127.0.0.1"));
+    assertAccepted(direct(leaf));
+
+    root.with(
+        Draft.NAME_CONSTRAINTS, true, Der.sequence(Draft.subtrees(1, "IP:127.0.0.0/255.0.0.0")));
+    assertRejected(direct(leaf), "is not allowed");
+  }
+
+  /** As in etcd 3.7. Go 1.27 ignores such a value, so the random chains have none. */
+  @Test
+  void universalStringInANameIsRejected() throws Exception {
+    byte[] value = Der.element(0x1c, new byte[] {0, 0, 0, 'u'});
+    leaf.subject = Der.sequence(Der.set(Der.sequence(CommonName.IDENTIFIER, value)));
+
+    assertThat(verdicts(direct(leaf))).doesNotContain(OK);
+  }
+
   @Test
   void rootMustBeACaWithinItsPathLength() throws Exception {
     root.with(Draft.BASIC_CONSTRAINTS, true, Der.sequence(Der.yes(), Der.integer(0)));

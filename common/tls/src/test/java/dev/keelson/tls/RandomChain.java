@@ -17,16 +17,19 @@ import java.util.stream.IntStream;
 final class RandomChain {
   private static final String[] KEYS =
       words("EC-256 EC-256 EC-256 EC-256 RSA-1024 RSA-2048 EC-384 EC-521 Ed25519-255");
+
+  /** Without IPv4-mapped addresses, on which Go versions differ; see {@link GoRulesTest}. */
   private static final String[] NAMES =
       words(
           "DNS:a.store.test DNS:A.Store.Test DNS:*.store.test DNS:store.test DNS:b.other.test"
               + " DNS:a*.store.test DNS:*.*.test DNS:* DNS:a.store.test. DNS:.store.test DNS:"
               + " DNS:db_1 DNS:127.0.0.1 DNS:caf\u00e9.test DNS:*.test DNS:bookstore.test"
-              + " IP:127.0.0.1 IP:10.1.2.3 IP:::1 IP:::ffff:127.0.0.1 IP:1.2.3.4/5.6.7.8"
+              + " IP:127.0.0.1 IP:10.1.2.3 IP:::1 IP:::2 IP:1.2.3.4/5.6.7.8"
               + " email:u@store.test email:u@a.Store.test email:\"u\"@store.test email:u..v@x.test"
               + " email:nobody URI:spiffe://store.test/ns/a URI:https://u@a.store.test:1/?q#f"
               + " URI:urn:uuid:1 URI:https://10.1.2.3/ URI:https://[::1]/ URI:x://a..b URI:/a%zz"
               + " URI:x://a:b URI::a dirName:leaf");
+
   private static final String[] CONSTRAINTS =
       words(
           "DNS:store.test DNS:.store.test DNS:STORE.test DNS:a.store.test DNS:b.store.test DNS:test"
@@ -184,7 +187,7 @@ final class RandomChain {
             Der.element(0x14, "caf\u00e9".getBytes(ISO_8859_1)),
             Der.element(0x0c, "caf\u00e9".getBytes(ISO_8859_1)),
             Der.element(0x1e, "wide".getBytes(UTF_16BE)),
-            Der.element(0x1c, new byte[] {0, 0, 0, 'u'}));
+            Der.element(0x1e, new byte[] {0, 0, 'u'}));
     byte[] named = Der.sequence(Der.set(Der.sequence(CommonName.IDENTIFIER, value)));
     draft.subject = pick(Der.sequence(), Der.sequence(), named, named, anyDraft().subject);
   }
