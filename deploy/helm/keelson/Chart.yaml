@@ -2,7 +2,7 @@ apiVersion: v2
 name: keelson
 description: An etcd-compatible, strongly consistent key-value store
 type: application
-version: 0.4.0-SNAPSHOT
-appVersion: 0.4.0-SNAPSHOT
+version: 0.4.0
+appVersion: 0.4.0
 kubeVersion: ">=1.25.0-0"
 keywords: [etcd, key-value, raft]

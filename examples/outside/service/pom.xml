@@ -15,7 +15,7 @@
     <dependency>
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-client-shaded</artifactId>
-      <version>0.4.0-SNAPSHOT</version>
+      <version>0.4.0</version>
     </dependency>
   </dependencies>
 

@@ -26,7 +26,7 @@
     <dependency>
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-spring-boot-starter</artifactId>
-      <version>0.4.0-SNAPSHOT</version>
+      <version>0.4.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
@@ -44,7 +44,7 @@
     <dependency>
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-testkit</artifactId>
-      <version>0.4.0-SNAPSHOT</version>
+      <version>0.4.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -14,7 +14,7 @@
     <dependency>
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-spring-boot-starter</artifactId>
-      <version>0.4.0-SNAPSHOT</version>
+      <version>0.4.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -41,7 +41,7 @@
     <dependency>
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-testkit</artifactId>
-      <version>0.4.0-SNAPSHOT</version>
+      <version>0.4.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

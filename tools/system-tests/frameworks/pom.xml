@@ -19,7 +19,7 @@
     <dependency>
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-client</artifactId>
-      <version>0.4.0-SNAPSHOT</version>
+      <version>0.4.0</version>
     </dependency>
   </dependencies>
 </project>

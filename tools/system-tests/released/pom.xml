@@ -16,7 +16,7 @@
       <dependency>
         <groupId>dev.keelson</groupId>
         <artifactId>keelson-bom</artifactId>
-        <version>0.4.0-SNAPSHOT</version>
+        <version>0.4.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
