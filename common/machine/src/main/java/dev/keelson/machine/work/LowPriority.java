@@ -1,8 +1,6 @@
 package dev.keelson.machine.work;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,16 +12,17 @@ public final class LowPriority {
   /** Of 0 to 19. At 19 such a thread would never finish while a member is busy. */
   private static final int NICENESS = 10;
 
-  private static final Path THIS_THREAD = Path.of("/proc/thread-self");
-
   private LowPriority() {}
 
   /** Does nothing on a system that cannot do it. */
   public static void ofThisThread() {
     try {
-      of(List.of(String.valueOf(Files.readSymbolicLink(THIS_THREAD).getFileName())));
+      var thread = KernelThread.current();
+      if (thread.isPresent()) {
+        of(List.of(thread.get().id()));
+      }
     } catch (IOException e) {
-      // Not Linux, or a system without that program: others wait for this thread.
+      // A system without that program: others wait for this thread.
     }
   }
 

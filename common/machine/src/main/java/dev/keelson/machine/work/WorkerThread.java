@@ -3,6 +3,7 @@ package dev.keelson.machine.work;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -12,10 +13,16 @@ final class WorkerThread implements Worker {
   /** Between two looks of a thread that waits for this one: rare, and only while it is busy. */
   private static final long LOOK_NANOS = 100_000;
 
+  private static final long CLOSE_POLL_MILLIS = 50;
+
+  /** Limits the wait for an abandonable thread that is never blocked. */
+  private static final long MAX_CLOSE_MILLIS = 20_000;
+
   private final Doorbell bell = new Doorbell();
   private final BooleanSupplier mustStayAwake = this::mustStayAwake;
   private final Thread.Builder builder;
   private volatile @Nullable Thread thread;
+  private volatile Optional<KernelThread> kernelThread = Optional.empty();
 
   /** 0 for no limit. */
   private final long closeMillis;
@@ -73,7 +80,7 @@ final class WorkerThread implements Worker {
     var running = thread;
     while (running != null && running.isAlive()) {
       try {
-        running.join(closeMillis);
+        join(running);
         break;
       } catch (InterruptedException e) {
         interrupted = true;
@@ -84,10 +91,26 @@ final class WorkerThread implements Worker {
     }
   }
 
+  private void join(Thread running) throws InterruptedException {
+    if (closeMillis == 0) {
+      running.join();
+    }
+    long blocked = 0;
+    for (long waited = 0;
+        running.isAlive() && blocked < closeMillis && waited < MAX_CLOSE_MILLIS;
+        waited += CLOSE_POLL_MILLIS) {
+      running.join(CLOSE_POLL_MILLIS);
+      blocked += kernelThread.filter(KernelThread::isRunnable).isPresent() ? 0 : CLOSE_POLL_MILLIS;
+    }
+  }
+
   @SuppressWarnings("IllegalCatch") // whatever it is ends the member
   private void run() {
     var round = round();
     try {
+      if (closeMillis > 0) {
+        kernelThread = KernelThread.current();
+      }
       while (open) {
         if (round.gathersLoad()) {
           letOthersRun();

@@ -25,8 +25,8 @@ public interface Workers {
 
   /**
    * A worker whose rounds can block indefinitely, as on a network file system that is gone. Its
-   * {@link Worker#close} returns after the timeout, and its thread has a low priority and does not
-   * keep the JVM alive.
+   * thread has a low priority and does not keep the JVM alive. {@link Worker#close} returns once
+   * the thread has been blocked for the timeout: waiting for a processor does not count.
    */
   default Worker abandonable(String name, Duration closeTimeout) {
     return worker(name);
