@@ -124,6 +124,12 @@ public final class WaitingPort implements AutoCloseable {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpRequest request) {
+      if (request.protocolVersion().majorVersion() > 1) {
+        // The preface of HTTP/2. gRPC clients retry after a closed connection, but not all do after
+        // a response in another protocol.
+        var unused = context.close();
+        return;
+      }
       boolean isProbeOfLife = request.uri().startsWith("/livez");
       var text = isProbeOfLife ? "ok\n" : HealthEndpoint.unhealthy(reason.get());
       var response =
