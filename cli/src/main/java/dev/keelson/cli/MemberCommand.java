@@ -10,6 +10,7 @@ import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.Machine;
 import dev.keelson.server.MemberStop;
+import dev.keelson.server.RepairCounts;
 import dev.keelson.server.StartException;
 import dev.keelson.server.config.HeapShare;
 import dev.keelson.server.config.ServerCommand;
@@ -135,14 +136,16 @@ final class MemberCommand {
       stopWithStdin();
     }
     try {
+      var repairs = RepairCounts.NONE;
       for (int start = 1; ; start++) {
         MemberStop how;
         var machine = Machine.own(run.config());
         log.info("value cache limit_mib={}", machine.tuning().store().cacheBytes() >> 20);
-        try (var server = KeelsonServer.start(run.config(), machine, true)) {
+        try (var server = KeelsonServer.start(run.config(), machine, true, repairs)) {
           member.set(() -> leave(server, log));
           manager.started(server);
           how = end(server, log);
+          repairs = server.repairs();
           start = server.wasPublished() ? 1 : start;
         }
         if (how instanceof MemberStop.Failed(var _, var cause) && isDiskFull(cause, run)) {

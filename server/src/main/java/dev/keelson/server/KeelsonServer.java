@@ -105,10 +105,22 @@ public final class KeelsonServer implements AutoCloseable {
    */
   public static KeelsonServer start(ServerConfig config, Machine machine, boolean waitsForRepair)
       throws StartException {
+    return start(config, machine, waitsForRepair, RepairCounts.NONE);
+  }
+
+  /**
+   * The same for a member that restarts within its process.
+   *
+   * @param earlier its {@link #repairs}. An alert would miss a counter that is reset and returns to
+   *     its old value between two scrapes.
+   */
+  public static KeelsonServer start(
+      ServerConfig config, Machine machine, boolean waitsForRepair, RepairCounts earlier)
+      throws StartException {
     JavaRuntime.warnIfOutdated();
     var server = new KeelsonServer(config, machine);
     try {
-      server.open(waitsForRepair);
+      server.open(waitsForRepair, earlier);
       return server;
     } catch (RemovedException e) {
       // Not a failure (MB13): the process logs it and exits.
@@ -123,7 +135,7 @@ public final class KeelsonServer implements AutoCloseable {
     }
   }
 
-  private void open(boolean waitsForRepair) throws StartException {
+  private void open(boolean waitsForRepair, RepairCounts earlier) throws StartException {
     var workers = new WatchedWorkers(machine.workers());
     // Starts the JDK's thread for timeouts, which might not start later.
     var unused = new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MILLISECONDS);
@@ -142,6 +154,7 @@ public final class KeelsonServer implements AutoCloseable {
             termination);
     runtime = MemberRuntime.open(config, environment);
     closeStack.add(runtime());
+    runtime().corruption().addRepairs(earlier);
     listenToPeers();
     runtime().startTasks();
     var watchdog = watchdog(workers);
@@ -356,6 +369,11 @@ public final class KeelsonServer implements AutoCloseable {
   /** Whether it was neither closed nor has stopped automatically. */
   public boolean isRunning() {
     return !termination.reason.isDone();
+  }
+
+  /** The repairs so far, including those that its start was given. */
+  public RepairCounts repairs() {
+    return runtime == null ? RepairCounts.NONE : runtime.corruption().repairs();
   }
 
   /** What the member knows of its cluster at the moment. */

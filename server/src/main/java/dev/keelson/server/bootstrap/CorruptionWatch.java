@@ -3,6 +3,7 @@ package dev.keelson.server.bootstrap;
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.server.MemberStop;
+import dev.keelson.server.RepairCounts;
 import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.datadir.CorruptionMarker;
 import dev.keelson.server.health.MemberHealth;
@@ -156,14 +157,14 @@ public final class CorruptionWatch implements MemberEvents, AutoCloseable {
     return keptCopies.size();
   }
 
-  /** How often the store was replaced since the member started. */
-  public long storeRepairs() {
-    return storeRepairs.sum();
+  public RepairCounts repairs() {
+    return new RepairCounts(storeRepairs.sum(), walRepairs.sum());
   }
 
-  /** How often corrupt records of the WAL were dropped since the member started. */
-  public long walRepairs() {
-    return walRepairs.sum();
+  /** Counts the repairs from before a restart within the process. */
+  public void addRepairs(RepairCounts earlier) {
+    storeRepairs.add(earlier.stores());
+    walRepairs.add(earlier.wals());
   }
 
   private final class Rounds implements Round {

@@ -11,7 +11,9 @@ import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.Machine;
+import dev.keelson.server.RepairCounts;
 import dev.keelson.server.Scrape;
 import dev.keelson.server.TestClient;
 import dev.keelson.server.TestCluster;
@@ -58,6 +60,18 @@ class StoreRepairScenarioTest {
       withheld.set(false);
       assertThat(cluster.client(corrupt).get("quorum")).isEqualTo("with the stopped store");
       StoreDamage.awaitRepair(cluster, corrupt, leader);
+    }
+  }
+
+  @Test
+  void repairsAreCountedAcrossARestartWithinTheProcess() throws Exception {
+    var earlier = new RepairCounts(2, 1);
+    try (var cluster = new TestCluster(directory, 1)) {
+      var config = cluster.config(0);
+      try (var server = KeelsonServer.start(config, Machine.own(config), true, earlier)) {
+        assertThat(server.repairs()).isEqualTo(earlier);
+        assertThat(StoreDamage.storeRepairs(cluster, 0)).isEqualTo(2);
+      }
     }
   }
 

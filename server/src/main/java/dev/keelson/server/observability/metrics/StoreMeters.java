@@ -124,8 +124,8 @@ record StoreMeters(MetricSources sources) {
         "Repairs that kept the member ID: replacements of the store, and drops of WAL records.",
         List.of("part"),
         sink -> {
-          sink.value((double) corruption.storeRepairs(), "store");
-          sink.value((double) corruption.walRepairs(), "wal");
+          sink.value((double) corruption.repairs().stores(), "store");
+          sink.value((double) corruption.repairs().wals(), "wal");
         });
   }
 
