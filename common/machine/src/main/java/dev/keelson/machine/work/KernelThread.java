@@ -1,10 +1,14 @@
 package dev.keelson.machine.work;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 
 /** A thread of this process, by its ID in Linux's /proc. */
 record KernelThread(String id) {
@@ -18,14 +22,20 @@ record KernelThread(String id) {
     }
   }
 
-  /** Whether it runs, or waits only for a processor. Java also calls a blocked read runnable. */
-  boolean isRunnable() {
-    try {
-      var file = Path.of("/proc/self/task", id, "stat");
-      String stat = Files.readString(file, StandardCharsets.ISO_8859_1);
-      return stat.startsWith(") R", stat.lastIndexOf(')')); // the state follows the name
-    } catch (IOException e) {
-      return false;
-    }
+  /**
+   * Returns a check of whether the thread has run since the previous check, or waits only for a
+   * processor. Java's thread state cannot tell, because it also calls a blocked read runnable.
+   */
+  BooleanSupplier activity() {
+    var switches = new AtomicReference<>(List.<String>of());
+    return () -> {
+      try {
+        var status = Files.readAllLines(Path.of("/proc/self/task", id, "status"), ISO_8859_1);
+        var counts = status.stream().filter(line -> line.contains("ctxt_switches:")).toList();
+        return !switches.getAndSet(counts).equals(counts) || status.contains("State:\tR (running)");
+      } catch (IOException e) {
+        return false;
+      }
+    };
   }
 }

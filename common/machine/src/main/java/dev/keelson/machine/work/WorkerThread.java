@@ -3,7 +3,6 @@ package dev.keelson.machine.work;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,14 +14,14 @@ final class WorkerThread implements Worker {
 
   private static final long CLOSE_POLL_MILLIS = 50;
 
-  /** Limits the wait for an abandonable thread that is never blocked. */
-  private static final long MAX_CLOSE_MILLIS = 20_000;
+  /** For an abandonable thread that stays active. A failed member has 10 s to close. */
+  private static final long MAX_CLOSE_MILLIS = 8_000;
 
   private final Doorbell bell = new Doorbell();
   private final BooleanSupplier mustStayAwake = this::mustStayAwake;
   private final Thread.Builder builder;
   private volatile @Nullable Thread thread;
-  private volatile Optional<KernelThread> kernelThread = Optional.empty();
+  private volatile BooleanSupplier isActive = () -> false;
 
   /** 0 for no limit. */
   private final long closeMillis;
@@ -100,7 +99,7 @@ final class WorkerThread implements Worker {
         running.isAlive() && blocked < closeMillis && waited < MAX_CLOSE_MILLIS;
         waited += CLOSE_POLL_MILLIS) {
       running.join(CLOSE_POLL_MILLIS);
-      blocked += kernelThread.filter(KernelThread::isRunnable).isPresent() ? 0 : CLOSE_POLL_MILLIS;
+      blocked = isActive.getAsBoolean() ? 0 : blocked + CLOSE_POLL_MILLIS;
     }
   }
 
@@ -109,7 +108,7 @@ final class WorkerThread implements Worker {
     var round = round();
     try {
       if (closeMillis > 0) {
-        kernelThread = KernelThread.current();
+        isActive = KernelThread.current().map(KernelThread::activity).orElse(isActive);
       }
       while (open) {
         if (round.gathersLoad()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -34,6 +35,19 @@ class AbandonableWorkerTest {
         };
 
     assertThat(isEndedByClose(work)).isTrue();
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void closeWaitsForSeveralSlowCalls() {
+    Runnable calls =
+        () -> {
+          for (int i = 0; i < 10; i++) {
+            LockSupport.parkNanos(TIMEOUT.toNanos() / 5);
+          }
+        };
+
+    assertThat(isEndedByClose(calls)).isTrue();
   }
 
   private static boolean isEndedByClose(Runnable lastWork) {
