@@ -33,14 +33,20 @@ final class BackgroundTasks {
   private final LiveStore store;
   private final WritePath writePath;
   private final CloseStack closeStack;
+  private final CloseStack afterWrites;
 
-  /** Creates the tasks that have metrics or take requests, and starts none. */
+  /**
+   * Creates the tasks that have metrics or take requests, and starts none.
+   *
+   * @param afterWrites is closed once the last entry is applied, while the store is still open
+   */
   BackgroundTasks(
       ServerConfig config,
       MemberEnvironment environment,
       MemberStorage storage,
       WritePath writePath,
-      CloseStack closeStack)
+      CloseStack closeStack,
+      CloseStack afterWrites)
       throws StartException {
     this.config = config;
     this.environment = environment;
@@ -49,6 +55,7 @@ final class BackgroundTasks {
     this.store = storage.store();
     this.writePath = writePath;
     this.closeStack = closeStack;
+    this.afterWrites = afterWrites;
     this.reclaimer =
         new SpaceReclaimer(
             store,
@@ -114,7 +121,8 @@ final class BackgroundTasks {
             store.quotas(), machine.tuning().quotaStepKeys(), replica, events, machine.workers()));
     own(environment.worker(SpaceScan.WORKER)).start(usage);
     own(scrub).start();
-    backups.ifPresent(task -> own(task).start());
+    backups.ifPresent(afterWrites::add);
+    backups.ifPresent(Backups::start);
   }
 
   /** Closes the task with the member. */

@@ -74,6 +74,8 @@ public final class MemberRuntime implements AutoCloseable {
     this.environment = outside.with(corruption);
     this.storage = storage;
     this.closeStack = closeStack;
+    var afterWrites = new CloseStack();
+    closeStack.add(afterWrites);
     this.auth = AuthSetup.open(config.auth(), store(), environment);
     closeStack.add(auth.passwords());
     this.transport = environment.network().apply(identity(), storage.peerIncarnations());
@@ -90,7 +92,8 @@ public final class MemberRuntime implements AutoCloseable {
     closeStack.add(corruption);
     corruption.start(writePath.repairParts());
     membership.start();
-    this.tasks = new BackgroundTasks(config, environment, storage, writePath, closeStack);
+    this.tasks =
+        new BackgroundTasks(config, environment, storage, writePath, closeStack, afterWrites);
   }
 
   /**

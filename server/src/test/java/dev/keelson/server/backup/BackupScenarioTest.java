@@ -9,6 +9,8 @@ import dev.keelson.api.etcdserverpb.CompactionRequest;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.etcd.store.SnapshotStatus;
 import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.machine.work.ForwardingRound;
+import dev.keelson.machine.work.WorkerThreads;
 import dev.keelson.server.Machine;
 import dev.keelson.server.Scrape;
 import dev.keelson.server.StartException;
@@ -16,11 +18,13 @@ import dev.keelson.server.TestCluster;
 import dev.keelson.server.admin.SnapshotRestore;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.datadir.StorageEnvironment;
+import dev.keelson.server.replication.transport.PeerFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,6 +63,31 @@ class BackupScenarioTest {
       }
       assertThat(Scrape.of(cluster.clientPort(1)).value("keelson_backup_failures_total")).isZero();
     }
+  }
+
+  /** When all members stop, the leader still commits the writes that a follower forwards. */
+  @Test
+  void theLastChangesAreSavedAfterTheLastApply() throws StartException {
+    var ended = new CopyOnWriteArrayList<String>();
+    var workers =
+        new WorkerThreads()
+            .wrapping(
+                (name, round) ->
+                    new ForwardingRound(round) {
+                      @Override
+                      public void end() {
+                        super.end();
+                        ended.add(name);
+                      }
+                    });
+    Path backups = directory.resolve("backups");
+    try (var cluster = new TestCluster(directory, 1, "--backup-dir=" + backups)) {
+      cluster.start(0, Machine.shared(cluster.config(0), 1L << 28, workers, PeerFilter.OPEN));
+      cluster.client(0).put("k", "v");
+    }
+
+    await().until(() -> ended.contains("keelson-backup"));
+    assertThat(ended).containsSubsequence("keelson-apply", "keelson-backup");
   }
 
   @Test
