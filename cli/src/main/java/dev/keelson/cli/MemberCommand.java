@@ -10,10 +10,10 @@ import dev.keelson.machine.work.ThreadPool;
 import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.Machine;
 import dev.keelson.server.MemberStop;
-import dev.keelson.server.RepairCounts;
 import dev.keelson.server.StartException;
 import dev.keelson.server.config.HeapShare;
 import dev.keelson.server.config.ServerCommand;
+import dev.keelson.server.health.RepairCounts;
 import dev.keelson.server.health.StorageError;
 import dev.keelson.server.maintenance.space.DiskWatch;
 import dev.keelson.server.support.AddressCache;
@@ -21,9 +21,11 @@ import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -165,13 +167,18 @@ final class MemberCommand {
     }
   }
 
-  /** The store may not name the cause, because it cannot log that on a full disk. */
   private static boolean isDiskFull(Throwable cause, ServerCommand.Run run) {
     var disk = run.config().identity().dataDir().toFile();
+    return isDiskFull(cause, disk.getUsableSpace() < DiskWatch.reserveBytes(disk.getTotalSpace()));
+  }
+
+  /** The store may not name the cause, because it cannot log that on a full disk. */
+  static boolean isDiskFull(Throwable cause, boolean isBelowReserve) {
+    boolean isOfStore =
+        Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
+            .anyMatch(EngineException.class::isInstance);
     return StorageError.of(cause) == StorageError.IO
-        && (StoredFiles.namesLackOfSpace(cause)
-            || (cause instanceof EngineException
-                && disk.getUsableSpace() < DiskWatch.reserveBytes(disk.getTotalSpace())));
+        && (StoredFiles.namesLackOfSpace(cause) || (isOfStore && isBelowReserve));
   }
 
   private static boolean restartHeals(MemberStop how) {

@@ -23,6 +23,7 @@ import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.config.TlsFlags;
 import dev.keelson.server.datadir.PeerIncarnations;
+import dev.keelson.server.health.RepairCounts;
 import dev.keelson.server.maintenance.certificates.CertificateWatch;
 import dev.keelson.server.observability.tracing.Tracing;
 import dev.keelson.server.observability.watchdog.Watchdog;

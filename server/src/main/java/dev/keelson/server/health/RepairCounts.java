@@ -1,4 +1,4 @@
-package dev.keelson.server;
+package dev.keelson.server.health;
 
 /**
  * The repairs that have kept a member's ID.
