@@ -38,7 +38,8 @@ final class BackgroundTasks {
   /**
    * Creates the tasks that have metrics or take requests, and starts none.
    *
-   * @param afterWrites is closed once the last entry is applied, while the store is still open
+   * @param afterWrites is closed once the last entry is applied, while the store is still open and
+   *     the peers still report their time
    */
   BackgroundTasks(
       ServerConfig config,

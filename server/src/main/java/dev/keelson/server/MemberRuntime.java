@@ -74,12 +74,12 @@ public final class MemberRuntime implements AutoCloseable {
     this.environment = outside.with(corruption);
     this.storage = storage;
     this.closeStack = closeStack;
-    var afterWrites = new CloseStack();
-    closeStack.add(afterWrites);
     this.auth = AuthSetup.open(config.auth(), store(), environment);
     closeStack.add(auth.passwords());
     this.transport = environment.network().apply(identity(), storage.peerIncarnations());
     closeStack.add(transport);
+    var afterWrites = new CloseStack();
+    closeStack.add(afterWrites);
     this.survey = new PeerSurvey(identity().memberId(), store().members()::table, transport);
     this.writePath =
         new WritePath(

@@ -11,6 +11,7 @@ import dev.keelson.etcd.store.SnapshotStatus;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.work.ForwardingRound;
 import dev.keelson.machine.work.WorkerThreads;
+import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.Machine;
 import dev.keelson.server.Scrape;
 import dev.keelson.server.StartException;
@@ -22,9 +23,12 @@ import dev.keelson.server.replication.transport.PeerFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -88,6 +92,50 @@ class BackupScenarioTest {
 
     await().until(() -> ended.contains("keelson-backup"));
     assertThat(ended).containsSubsequence("keelson-apply", "keelson-backup");
+  }
+
+  @Test
+  void theLastChangesOfAMemberWithAWrongClockHaveTheClustersTime()
+      throws StartException, IOException {
+    var aheadMillis = new AtomicLong(Duration.ofDays(1).toMillis());
+    LongSupplier millis = () -> System.currentTimeMillis() + aheadMillis.get();
+    var workers =
+        new WorkerThreads()
+            .wrapping(
+                (name, round) ->
+                    new ForwardingRound(round) {
+                      @Override
+                      public void end() {
+                        // Makes the member compare the clocks again.
+                        aheadMillis.addAndGet(name.equals("keelson-backup") ? 500 : 0);
+                        super.end();
+                      }
+                    });
+    Path backups = directory.resolve("backups");
+    try (var cluster = new TestCluster(directory, 3)) {
+      cluster.start(1);
+      cluster.start(2);
+      var config = cluster.config(0, "--backup-dir=" + backups);
+      var own = Machine.own(config);
+      var machine =
+          new Machine(
+              own.tuning(),
+              own.clock(),
+              () -> millis.getAsLong() / 1_000,
+              millis,
+              own.random(),
+              workers,
+              own.disk(),
+              own.engines(),
+              own.space(),
+              own.peers());
+      try (var server = KeelsonServer.start(config, machine)) {
+        await().until(server::knowsAll);
+        var _ = awaitSaved(backups, cluster.client(1).put("k", "v"));
+      }
+
+      assertThat(spans(backups).getFirst().lastTime()).isBefore(Instant.now().plusSeconds(60));
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.keelson.machine.work;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.keelson.machine.time.SystemClock;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -15,7 +16,7 @@ final class WorkerThread implements Worker {
   private static final long CLOSE_POLL_MILLIS = 50;
 
   /** For an abandonable thread that stays active. A failed member has 10 s to close. */
-  private static final long MAX_CLOSE_MILLIS = 8_000;
+  private static final long MAX_CLOSE_NANOS = 7_000_000_000L;
 
   private final Doorbell bell = new Doorbell();
   private final BooleanSupplier mustStayAwake = this::mustStayAwake;
@@ -94,10 +95,10 @@ final class WorkerThread implements Worker {
     if (closeMillis == 0) {
       running.join();
     }
+    var clock = new SystemClock();
+    long deadline = clock.nanoTime() + MAX_CLOSE_NANOS;
     long blocked = 0;
-    for (long waited = 0;
-        running.isAlive() && blocked < closeMillis && waited < MAX_CLOSE_MILLIS;
-        waited += CLOSE_POLL_MILLIS) {
+    while (running.isAlive() && blocked < closeMillis && clock.nanoTime() - deadline < 0) {
       running.join(CLOSE_POLL_MILLIS);
       blocked = isActive.getAsBoolean() ? 0 : blocked + CLOSE_POLL_MILLIS;
     }

@@ -52,7 +52,7 @@ class AbandonableWorkerTest {
 
   private static boolean isEndedByClose(Runnable lastWork) {
     var ended = new AtomicBoolean();
-    var worker = new WorkerThreads().abandonable("test-worker", TIMEOUT);
+    var worker = new WorkerThread("test-worker", TIMEOUT);
     worker.start(
         new ReportingRound(_ -> {}) {
           @Override
