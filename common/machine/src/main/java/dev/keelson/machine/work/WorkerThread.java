@@ -2,8 +2,9 @@ package dev.keelson.machine.work;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.keelson.machine.time.SystemClock;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ final class WorkerThread implements Worker {
   private static final long CLOSE_POLL_MILLIS = 50;
 
   /** For an abandonable thread that stays active. A failed member has 10 s to close. */
-  private static final long MAX_CLOSE_NANOS = 7_000_000_000L;
+  private static final long MAX_CLOSE_SECONDS = 7;
 
   private final Doorbell bell = new Doorbell();
   private final BooleanSupplier mustStayAwake = this::mustStayAwake;
@@ -94,11 +95,13 @@ final class WorkerThread implements Worker {
   private void join(Thread running) throws InterruptedException {
     if (closeMillis == 0) {
       running.join();
+      return;
     }
-    var clock = new SystemClock();
-    long deadline = clock.nanoTime() + MAX_CLOSE_NANOS;
+    var overdue =
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(true, MAX_CLOSE_SECONDS, TimeUnit.SECONDS);
     long blocked = 0;
-    while (running.isAlive() && blocked < closeMillis && clock.nanoTime() - deadline < 0) {
+    while (running.isAlive() && blocked < closeMillis && !overdue.isDone()) {
       running.join(CLOSE_POLL_MILLIS);
       blocked = isActive.getAsBoolean() ? 0 : blocked + CLOSE_POLL_MILLIS;
     }

@@ -50,6 +50,21 @@ class AbandonableWorkerTest {
     assertThat(isEndedByClose(calls)).isTrue();
   }
 
+  @Test
+  void closeAbandonsAThreadThatStaysActive() {
+    var released = new AtomicBoolean();
+    Runnable calls =
+        () -> {
+          for (int i = 0; i < 600 && !released.get(); i++) {
+            LockSupport.parkNanos(TIMEOUT.toNanos() / 5);
+          }
+        };
+
+    assertThat(isEndedByClose(calls)).isFalse();
+
+    released.set(true);
+  }
+
   private static boolean isEndedByClose(Runnable lastWork) {
     var ended = new AtomicBoolean();
     var worker = new WorkerThread("test-worker", TIMEOUT);
