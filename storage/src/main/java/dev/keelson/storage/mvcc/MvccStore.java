@@ -88,9 +88,18 @@ public final class MvccStore implements AutoCloseable {
    * Continues from the last committed batch, without the open one, in a store that takes over the
    * engine. This store stays readable until it is closed. Apply thread only, once the compactor has
    * stopped.
+   *
+   * @param load reads the new store first. If a read fails, this store keeps the engine.
    */
-  public MvccStore reopen() {
+  public MvccStore reopen(Consumer<MvccStore> load) {
     var next = open(engine, config);
+    try {
+      load.accept(next);
+    } catch (EngineException e) {
+      next.ownsEngine = false;
+      next.close();
+      throw e;
+    }
     ownsEngine = false;
     return next;
   }

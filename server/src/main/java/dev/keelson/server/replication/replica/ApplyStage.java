@@ -119,7 +119,7 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
     loop.switchStore(
         () -> {
           if (loop.isStopped() || store.hasFailedCompaction()) {
-            reopen();
+            var unused = reopen();
           }
         });
   }
@@ -137,10 +137,13 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
     return lastFailedCommand;
   }
 
-  private void reopen() {
+  private boolean reopen() {
     long applied = store.current().applied().index();
-    store.reopen();
-    switched(applied);
+    boolean isOpen = loop.reopenStore();
+    if (isOpen) {
+      switched(applied);
+    }
+    return isOpen;
   }
 
   private void switched(long appliedBefore) {
@@ -259,10 +262,7 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
           command.index() > lastIndexAtStart
               && status.configuration().members().equals(alone)
               && store.members().configuration().members().equals(alone);
-      if (mayFail) {
-        reopen();
-      }
-      return mayFail;
+      return mayFail && reopen();
     }
 
     @Override

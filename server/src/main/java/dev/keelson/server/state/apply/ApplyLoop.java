@@ -179,6 +179,24 @@ public final class ApplyLoop implements AutoCloseable {
         });
   }
 
+  /**
+   * Reopens the live store. Apply thread only.
+   *
+   * @return false if a read has failed, which stops the loop until the next attempt
+   */
+  public boolean reopenStore() {
+    try {
+      store.reopen();
+      return true;
+    } catch (EngineException e) {
+      stopped = true;
+      if (!listener.survives(e)) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   /** A snapshot replaces the entries that wait. Apply thread only. */
   public void clearBacklog() {
     backlog.clear();

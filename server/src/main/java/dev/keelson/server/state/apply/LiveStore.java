@@ -11,6 +11,7 @@ import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
@@ -179,17 +180,26 @@ public final class LiveStore implements AutoCloseable {
    * @param oldClosed runs once the old store is closed, on the thread of its last reader
    */
   public void replace(MvccStore installed, Runnable oldClosed) {
-    var old = generation;
+    switchTo(installed, load(installed), oldClosed);
+  }
+
+  /** Does all reads of a replacement. Returns the action that publishes its members. */
+  private Runnable load(MvccStore installed) {
     alarms.reload(installed);
     standby.reload(installed);
-    auth.reload(installed, !installed.applied().equals(old.store.applied()));
+    auth.reload(installed, !installed.applied().equals(generation.store.applied()));
     version.reload(installed);
     quotas.reload(installed);
     restored = StoreTimeline.restoredOf(installed);
     timelineId = StoreTimeline.timelineIdOf(installed);
+    return members.prepareReload(installed);
+  }
+
+  private void switchTo(MvccStore installed, Runnable publishMembers, Runnable oldClosed) {
+    var old = generation;
     generation = generation(installed);
     // Last: a new member that finds itself in the table may read the store at once.
-    members.reload(installed);
+    publishMembers.run();
     auth.publish();
     old.store.compactor().succeededBy(installed.compactor());
     old.store.disableCache();
@@ -199,10 +209,17 @@ public final class LiveStore implements AutoCloseable {
     listener.replaced(installed.revision());
   }
 
-  /** Drops the open batch, and restarts the compaction. Apply thread only. */
+  /**
+   * Drops the open batch, and restarts the compaction. Apply thread only.
+   *
+   * @throws EngineException if a read fails. The old store stays readable, but nothing may be
+   *     applied until it is reopened or replaced.
+   */
   public void reopen() {
     generation.compaction.close();
-    replace(current().reopen(), () -> {});
+    var publishMembers = new AtomicReference<Runnable>(() -> {});
+    var next = current().reopen(opened -> publishMembers.set(load(opened)));
+    switchTo(next, publishMembers.get(), () -> {});
   }
 
   public boolean hasFailedCompaction() {

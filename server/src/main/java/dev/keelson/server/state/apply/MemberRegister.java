@@ -78,9 +78,10 @@ public final class MemberRegister {
     listener.accept(state.table);
   }
 
-  /** Loads the members of a newly installed snapshot. */
-  void reload(MvccStore store) {
-    state = decode(store.getMeta(KEY).orElseThrow());
+  /** Reads the members of a new store. They take effect when the result runs. */
+  Runnable prepareReload(MvccStore store) {
+    var stored = decode(store.getMeta(KEY).orElseThrow());
+    return () -> state = stored;
   }
 
   void replace(MvccStore store, Member member) {

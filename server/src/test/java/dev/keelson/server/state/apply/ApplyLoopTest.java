@@ -19,6 +19,9 @@ import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.state.auth.AuthOutcome.TokenEffect;
 import dev.keelson.server.state.auth.TokenFollower;
 import dev.keelson.storage.mvcc.StateHash;
+import dev.keelson.storage.mvcc.engine.EngineException;
+import dev.keelson.storage.mvcc.engine.KvEngine;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +37,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The apply loop, run round by round on the test's thread. */
 class ApplyLoopTest {
-  private final TestStore store = new TestStore();
+  /** The number of reads that succeed before one fails; negative for no failure. */
+  private final AtomicLong goodReads = new AtomicLong(-1);
+
+  private final TestStore store = new TestStore(this::failingReads);
   private final LiveStore live =
       new LiveStore(
           store.store,
@@ -63,6 +69,19 @@ class ApplyLoopTest {
 
   private static void fail(Throwable cause) {
     throw new AssertionError(cause);
+  }
+
+  private KvEngine failingReads(KvEngine engine) {
+    return (KvEngine)
+        Proxy.newProxyInstance(
+            KvEngine.class.getClassLoader(),
+            new Class<?>[] {KvEngine.class},
+            (_, method, arguments) -> {
+              if (method.getName().equals("get") && goodReads.getAndDecrement() == 0) {
+                throw EngineException.unreadable("Input/output error");
+              }
+              return method.invoke(engine, arguments);
+            });
   }
 
   private static Entry put(long index, String key) {
@@ -102,6 +121,28 @@ class ApplyLoopTest {
     live.reopen();
 
     assertThat(ended).isEmpty();
+  }
+
+  @Test
+  @Tag("DK-repair")
+  void anyFailedReadOfAReopeningOnlyStopsTheLoopUntilTheNextAttempt() {
+    heard.survivesReads = true;
+    apply(put(1, "a"));
+    int failures = 0;
+    do {
+      goodReads.set(failures);
+      loop.switchStore(loop::reopenStore);
+      worker.run();
+      assertThat(loop.isStopped()).isEqualTo(goodReads.getAndSet(-1) < 0);
+      try (var view = live.openView()) {
+        assertThat(view.revision()).isEqualTo(2);
+      }
+    } while (loop.isStopped() && ++failures < 100);
+
+    apply(put(2, "b"));
+
+    assertThat(failures).isBetween(5, 99);
+    assertThat(live.current().revision()).isEqualTo(3);
   }
 
   /** On a busy machine each request waited for the time slices of other programs. */
@@ -239,6 +280,12 @@ class ApplyLoopTest {
     final Map<Long, ApplyResult> results = new HashMap<>();
     final List<Integer> batches = new ArrayList<>();
     boolean awaiting = true;
+    boolean survivesReads;
+
+    @Override
+    public boolean survives(EngineException cause) {
+      return survivesReads;
+    }
 
     @Override
     public boolean isAwaited(long requestId) {

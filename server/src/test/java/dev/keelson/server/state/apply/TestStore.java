@@ -15,18 +15,27 @@ import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.RangeQuery;
+import dev.keelson.storage.mvcc.engine.KvEngine;
 import dev.keelson.storage.mvcc.engine.MemoryEngine;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** A store in memory, with short methods for the requests of tests. */
 final class TestStore {
-  final MvccStore store =
-      MvccStore.open(
-          MemoryEngine.open(new SimulatedDisk(1), Path.of("/state")), MvccConfig.defaults());
+  final MvccStore store;
   final PendingAnswers answers = new PendingAnswers(1 << 20);
   private long index;
+
+  TestStore() {
+    this(UnaryOperator.identity());
+  }
+
+  TestStore(UnaryOperator<KvEngine> wrapper) {
+    var engine = MemoryEngine.open(new SimulatedDisk(1), Path.of("/state"));
+    store = MvccStore.open(wrapper.apply(engine), MvccConfig.defaults());
+  }
 
   /** Runs a transaction as one applied entry. */
   ApplyResult txn(TxnRequest request) {
