@@ -60,9 +60,10 @@ public final class MvccStore implements AutoCloseable {
     var creations = new CreationLog(state.revision(), config.creationLogBytes());
     this.counts = new KeyCounts(creations, config.spanKeys());
     this.batch = new PendingBatch(engine, cache, creations, state, config.spillBytes());
-    this.published = new PublishedState(state, engine.snapshot());
     this.applied = state.applied();
     this.compactor = new Compactor(engine, config, state.compactRevision(), this::republish);
+    // Last, because a failed read would leak the snapshot.
+    this.published = new PublishedState(state, engine.snapshot());
   }
 
   /**

@@ -143,6 +143,7 @@ class ApplyLoopTest {
 
     assertThat(failures).isBetween(5, 99);
     assertThat(live.current().revision()).isEqualTo(3);
+    assertThat(store.engine.openSnapshots()).as("only that of the current state").isEqualTo(1);
   }
 
   /** On a busy machine each request waited for the time slices of other programs. */

@@ -24,6 +24,7 @@ import java.util.function.UnaryOperator;
 
 /** A store in memory, with short methods for the requests of tests. */
 final class TestStore {
+  final MemoryEngine engine = MemoryEngine.open(new SimulatedDisk(1), Path.of("/state"));
   final MvccStore store;
   final PendingAnswers answers = new PendingAnswers(1 << 20);
   private long index;
@@ -33,7 +34,6 @@ final class TestStore {
   }
 
   TestStore(UnaryOperator<KvEngine> wrapper) {
-    var engine = MemoryEngine.open(new SimulatedDisk(1), Path.of("/state"));
     store = MvccStore.open(wrapper.apply(engine), MvccConfig.defaults());
   }
 
