@@ -23,7 +23,9 @@ import java.util.function.BooleanSupplier;
 final class MemberBackups {
   private static final String WORKER = "keelson-backup";
   private static final int WHOLE_STATE_BYTES = 2_048;
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
+
+  /** Allows for several slow syncs. A failed member has 10 s to close everything. */
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(6);
 
   private MemberBackups() {}
 

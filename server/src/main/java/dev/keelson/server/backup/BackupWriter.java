@@ -1,6 +1,7 @@
 package dev.keelson.server.backup;
 
 import dev.keelson.api.backup.PartHead;
+import dev.keelson.machine.work.LowPriority;
 import dev.keelson.server.backup.BackupPlace.Stored;
 import dev.keelson.server.backup.BackupRole.CancelledException;
 import dev.keelson.server.backup.Backups.Latest;
@@ -27,6 +28,9 @@ final class BackupWriter {
 
   /** Shorter pauses would cost more than they spread. */
   private static final long LEAST_PAUSE_NANOS = 5_000_000;
+
+  /** A long read lets the threads that serve clients go first after this many bytes. */
+  private static final long YIELD_BYTES = 64 << 10;
 
   /** A member that wrote this recently saves at its stop, even if it has a leader by then. */
   private static final long RECENT_NANOS = 30 * SECOND_NANOS;
@@ -56,6 +60,7 @@ final class BackupWriter {
   private Optional<StreamChoice> choice = Optional.empty();
   private Optional<ChangeStream> lastUsed = Optional.empty();
   private long changesDueNanos;
+  private long bytesSinceYield;
 
   // Other threads use these.
   private volatile String written = "";
@@ -321,6 +326,11 @@ final class BackupWriter {
   }
 
   private void pace(long bytes) throws IOException {
+    bytesSinceYield += bytes;
+    if (bytesSinceYield >= YIELD_BYTES) {
+      bytesSinceYield = 0;
+      LowPriority.letOthersRun();
+    }
     long nanos = source.rate().read(bytes);
     role.requireUnchanged(nanos < LEAST_PAUSE_NANOS ? 0 : nanos);
     keepUp();

@@ -99,7 +99,7 @@ final class EventLoopWorker implements Worker {
     try {
       if (open && !ended) {
         if (round.gathersLoad()) {
-          WorkerThread.letOthersRun();
+          LowPriority.letOthersRun();
         }
         planNext(round, round.run());
       }

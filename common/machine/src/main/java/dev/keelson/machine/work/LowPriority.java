@@ -1,6 +1,8 @@
 package dev.keelson.machine.work;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,17 +14,16 @@ public final class LowPriority {
   /** Of 0 to 19. At 19 such a thread would never finish while a member is busy. */
   private static final int NICENESS = 10;
 
+  private static final Path THIS_THREAD = Path.of("/proc/thread-self");
+
   private LowPriority() {}
 
   /** Does nothing on a system that cannot do it. */
   public static void ofThisThread() {
     try {
-      var thread = KernelThread.current();
-      if (thread.isPresent()) {
-        of(List.of(thread.get().id()));
-      }
+      of(List.of(String.valueOf(Files.readSymbolicLink(THIS_THREAD).getFileName())));
     } catch (IOException e) {
-      // A system without that program: others wait for this thread.
+      // Not Linux, or a system without that program: others wait for this thread.
     }
   }
 
@@ -45,19 +46,12 @@ public final class LowPriority {
     }
   }
 
-  /** A round whose thread is such a one. */
-  public static Round round(Round round) {
-    return new ForwardingRound(round) {
-      private boolean begun;
-
-      @Override
-      public long run() {
-        if (!begun) {
-          begun = true;
-          ofThisThread();
-        }
-        return super.run();
-      }
-    };
+  /**
+   * Lets threads that wait for this processor go first; returns at once if there are none. For a
+   * thread that also has urgent work, because only root can raise a priority again.
+   */
+  @SuppressWarnings("ThreadPriorityCheck") // a hint on which no result depends
+  public static void letOthersRun() {
+    Thread.yield();
   }
 }

@@ -3,8 +3,6 @@ package dev.keelson.machine.work;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -14,16 +12,10 @@ final class WorkerThread implements Worker {
   /** Between two looks of a thread that waits for this one: rare, and only while it is busy. */
   private static final long LOOK_NANOS = 100_000;
 
-  private static final long CLOSE_POLL_MILLIS = 50;
-
-  /** For an abandonable thread that stays active. A failed member has 10 s to close. */
-  private static final long MAX_CLOSE_SECONDS = 7;
-
   private final Doorbell bell = new Doorbell();
   private final BooleanSupplier mustStayAwake = this::mustStayAwake;
   private final Thread.Builder builder;
   private volatile @Nullable Thread thread;
-  private volatile BooleanSupplier isActive = () -> false;
 
   /** 0 for no limit. */
   private final long closeMillis;
@@ -81,7 +73,7 @@ final class WorkerThread implements Worker {
     var running = thread;
     while (running != null && running.isAlive()) {
       try {
-        join(running);
+        running.join(closeMillis);
         break;
       } catch (InterruptedException e) {
         interrupted = true;
@@ -92,31 +84,13 @@ final class WorkerThread implements Worker {
     }
   }
 
-  private void join(Thread running) throws InterruptedException {
-    if (closeMillis == 0) {
-      running.join();
-      return;
-    }
-    var overdue =
-        new CompletableFuture<Boolean>()
-            .completeOnTimeout(true, MAX_CLOSE_SECONDS, TimeUnit.SECONDS);
-    long blocked = 0;
-    while (running.isAlive() && blocked < closeMillis && !overdue.isDone()) {
-      running.join(CLOSE_POLL_MILLIS);
-      blocked = isActive.getAsBoolean() ? 0 : blocked + CLOSE_POLL_MILLIS;
-    }
-  }
-
   @SuppressWarnings("IllegalCatch") // whatever it is ends the member
   private void run() {
     var round = round();
     try {
-      if (closeMillis > 0) {
-        isActive = KernelThread.current().map(KernelThread::activity).orElse(isActive);
-      }
       while (open) {
         if (round.gathersLoad()) {
-          letOthersRun();
+          LowPriority.letOthersRun(); // they have more work for the next round
         }
         bell.await(round.run(), mustStayAwake);
       }
@@ -135,14 +109,5 @@ final class WorkerThread implements Worker {
 
   private boolean mustStayAwake() {
     return !open || round().hasWork();
-  }
-
-  /**
-   * On a busy machine those are the threads that have more work for the next round; on an idle one
-   * this returns at once.
-   */
-  @SuppressWarnings("ThreadPriorityCheck") // a hint: nothing but the size of a batch depends on it
-  static void letOthersRun() {
-    Thread.yield();
   }
 }

@@ -12,7 +12,7 @@ public final class WorkerThreads implements Workers {
 
   @Override
   public Worker abandonable(String name, Duration closeTimeout) {
-    return new WrappingWorker(new WorkerThread(name, closeTimeout), LowPriority::round);
+    return new WorkerThread(name, closeTimeout);
   }
 
   @Override

@@ -25,8 +25,7 @@ public interface Workers {
 
   /**
    * A worker whose rounds can block indefinitely, as on a network file system that is gone. Its
-   * thread has a low priority and does not keep the JVM alive. {@link Worker#close} returns once
-   * the thread has been blocked for the timeout without a break, and after 7 s at the latest.
+   * {@link Worker#close} returns after the timeout, and its thread does not keep the JVM alive.
    */
   default Worker abandonable(String name, Duration closeTimeout) {
     return worker(name);
