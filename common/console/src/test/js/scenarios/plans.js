@@ -1,6 +1,7 @@
 // The page undoes, exports and imports exactly as the commands do.
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
+import { Tab } from '../support/browser.js';
 import { base64, keelson } from '../support/cluster.js';
 import { seeded, volume } from '../support/random.js';
 
@@ -21,6 +22,26 @@ async function shownPlan(tab) {
     .locator('dialog .plan li')
     .evaluateAll((all) => all.map((row) => `${row.closest('.plan').dataset.action} ${row.textContent}`));
   return steps.sort();
+}
+
+async function openLeasesInNewTab(tab) {
+  const link = tab.role('navigation').getByRole('link', { name: 'Leases' });
+  const [page] = await Promise.all([tab.page.context().waitForEvent('page'), link.click({ modifiers: ['Control'] })]);
+  const opened = new Tab(page, tab.url);
+  await page.waitForLoadState();
+  return opened;
+}
+
+/** The screenshot of a failure shows only the first tab. */
+async function assertShowsLeases(opened) {
+  try {
+    await opened.page.waitForFunction(() => sessionStorage.getItem('token') && document.querySelector('.app'));
+    await opened.role('heading', 'All leases').waitFor();
+  } catch (error) {
+    const text = await opened.page.locator('body').textContent();
+    assert.fail(`The new tab shows ${JSON.stringify(text)}, with the errors [${opened.errors}]: ${error.message}`);
+  }
+  await opened.page.close();
 }
 
 /** Writes one random revision, and returns it if a key has changed. */
@@ -179,10 +200,7 @@ export const scenarios = {
 
   async 'a link that opens a new tab needs no second sign-in'({ tab }) {
     await tab.go('#overview');
-    const link = tab.role('navigation').getByRole('link', { name: 'Leases' });
-    const [page] = await Promise.all([tab.page.context().waitForEvent('page'), link.click({ modifiers: ['Control'] })]);
-    await page.getByRole('heading', { name: 'All leases' }).waitFor();
-    await page.close();
+    await assertShowsLeases(await openLeasesInNewTab(tab));
   },
 
   async 'a new tab accepts credentials that arrive late'({ tab }) {
@@ -196,11 +214,9 @@ export const scenarios = {
         };
       });
     });
-    const link = tab.role('navigation').getByRole('link', { name: 'Leases' });
-    const [page] = await Promise.all([tab.page.context().waitForEvent('page'), link.click({ modifiers: ['Control'] })]);
-    await page.getByLabel('Password', { exact: true }).waitFor();
+    const opened = await openLeasesInNewTab(tab);
+    await opened.field('Password').waitFor();
     await tab.page.evaluate(async () => (await window.held).send());
-    await page.getByRole('heading', { name: 'All leases' }).waitFor();
-    await page.close();
+    await assertShowsLeases(opened);
   },
 };
