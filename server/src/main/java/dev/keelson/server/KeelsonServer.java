@@ -296,6 +296,7 @@ public final class KeelsonServer implements AutoCloseable {
       clientPort().breakOff();
     }
     if (!killed) {
+      runtime().beginShutdown();
       long electionNanos = TimeUnit.MILLISECONDS.toNanos(config.timing().electionTimeoutMillis());
       new ShutdownLeaderTransfer(runtime().replica(), electionNanos, machine.clock()).close();
     }

@@ -10,6 +10,7 @@ import dev.keelson.server.api.service.LiveStoreInsight;
 import dev.keelson.server.api.service.Monitoring;
 import dev.keelson.server.api.service.Reconfiguration;
 import dev.keelson.server.api.service.ServiceDependencies;
+import dev.keelson.server.backup.Backups;
 import dev.keelson.server.bootstrap.CorruptionWatch;
 import dev.keelson.server.bootstrap.JoinProgress;
 import dev.keelson.server.bootstrap.MemberPublisher;
@@ -296,6 +297,11 @@ public final class MemberRuntime implements AutoCloseable {
 
   BackgroundTasks tasks() {
     return tasks;
+  }
+
+  /** Call it before the leadership is transferred. */
+  void beginShutdown() {
+    tasks.backups.ifPresent(Backups::beginShutdown);
   }
 
   /** Makes the applied entries durable, and releases everything. */

@@ -16,6 +16,7 @@ final class BackupRole {
   private Role role = new Role(false, 0);
   private long sinceNanos;
   private volatile Sharing sharing = Sharing.UNKNOWN;
+  private volatile boolean ledAtShutdown;
 
   /** The term is 0 while this member neither leads nor follows. */
   private record Role(boolean leads, long term) {}
@@ -94,9 +95,15 @@ final class BackupRole {
     return role.term == 0 || sharing == Sharing.SHARED;
   }
 
-  boolean hasOtherLeader() {
+  /** Thread-safe. */
+  void beginShutdown() {
+    ledAtShutdown = present().leads;
+  }
+
+  /** Whether a stopping member can leave its last changes to another one. */
+  boolean canRelyOnLeader() {
     var present = present();
-    return !present.leads && present.term != 0;
+    return !ledAtShutdown && !present.leads && present.term != 0;
   }
 
   /** Waits, and then throws if the member is stopping or has another role. */

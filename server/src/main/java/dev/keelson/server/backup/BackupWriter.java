@@ -361,7 +361,7 @@ final class BackupWriter {
         lastUsed.isPresent() && source.clock().nanoTime() - changesDueNanos < RECENT_NANOS;
     // When all members stop, the role passes from one to the next, and then none has it.
     boolean isSaved = changes.isPresent() && changes.get().append(true) != Outcome.OVERTAKEN;
-    if (!isSaved && (wrote || !role.hasOtherLeader())) {
+    if (!isSaved && (wrote || !role.canRelyOnLeader())) {
       var resumed = new StreamChoice(context, lastUsed).resume();
       if (resumed.isPresent()) {
         var unused = resumed.get().append(true);

@@ -235,6 +235,11 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     return writer.requests.isUrgent.get();
   }
 
+  /** A member that leads now saves the last changes, even if it has saved nothing yet. */
+  public void beginShutdown() {
+    role.beginShutdown();
+  }
+
   /** Saves the last changes: this may be the last time that the member runs. */
   @Override
   public void end() {

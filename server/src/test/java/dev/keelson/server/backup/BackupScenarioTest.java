@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
@@ -92,6 +93,40 @@ class BackupScenarioTest {
 
     await().until(() -> ended.contains("keelson-backup"));
     assertThat(ended).containsSubsequence("keelson-apply", "keelson-backup");
+  }
+
+  /** Its successor may stop at once too, as when all members stop. */
+  @Test
+  void aNewLeaderSavesItsWritesWhenItStopsBeforeItsFirstRound() throws StartException, IOException {
+    var paused = new AtomicBoolean();
+    var workers =
+        new WorkerThreads()
+            .wrapping(
+                (name, round) ->
+                    new ForwardingRound(round) {
+                      @Override
+                      public long run() {
+                        return name.equals("keelson-backup") && paused.get()
+                            ? WHEN_WOKEN
+                            : super.run();
+                      }
+                    });
+    Path backups = directory.resolve("backups");
+    String patient = "--election-timeout=5000"; // only the test may change the leader
+    try (var cluster = new TestCluster(directory, 3, "--backup-dir=" + backups, patient)) {
+      for (int i = 0; i < 3; i++) {
+        cluster.start(i, Machine.shared(cluster.config(i), 1L << 28, workers, PeerFilter.OPEN));
+      }
+      var _ = awaitSaved(backups, cluster.client(0).put("k", "saved"));
+      paused.set(true);
+      cluster.moveLeader();
+      int leader = cluster.awaitLeader();
+      long revision = cluster.client(leader).put("k", "last");
+
+      cluster.stop(leader);
+
+      await().until(() -> spans(backups).getFirst().lastRevision() == revision);
+    }
   }
 
   @Test
