@@ -329,13 +329,21 @@ known_objects() {
   ' - RS='---\n' "$root/tools/system-tests/kubernetes/objects.yaml"
 }
 
+all_kinds_are_listed() {
+  local wanted missing
+  wanted=$(types --no-headers | awk '{ print $NF }' | sort -u)
+  missing=$(comm -23 <(echo "$wanted") <(listed '{.kind}' | sort -u) | paste -s -d,)
+  [ -z "$missing" ] || echo "no objects are listed for $missing"
+  [[ -n $wanted && -z $missing ]]
+}
+
 kinds() {
-  local objects=$state/objects.yaml missing streamed
+  local objects=$state/objects.yaml streamed
   known_objects >"$objects" || fail 'the API server does not list its kinds'
   within 60 kube apply --server-side -f "$objects"
   types=$(types -o name | paste -s -d,)
-  missing=$(comm -23 <(types --no-headers | awk '{ print $NF }' | sort -u) <(listed '{.kind}' | sort -u))
-  [ -z "$missing" ] || fail "no objects are listed for $missing"
+  # Controllers create some of them, such as the Deployment's ReplicaSet.
+  within 60 all_kinds_are_listed
   # A field belongs to who has applied it.
   if sed 's/first/second/' "$objects" | kube apply --server-side --field-manager=other -f - >"$state/tried" 2>&1; then
     fail 'server-side apply overwrote a field that another manager owns'
